@@ -266,7 +266,11 @@ pub trait GateSettings: Any + Debug + Send + Sync {
     fn multiplexes(&self) -> bool {
         false
     }
+}
 
-    /// The settings as [`Any`], for downcasting.
-    fn as_any(&self) -> &dyn Any;
+impl dyn GateSettings {
+    /// The settings, if they have type `S`. The bound rejects a type that no plan can hold.
+    pub fn downcast<S: GateSettings>(&self) -> Option<&S> {
+        (self as &dyn Any).downcast_ref()
+    }
 }

@@ -52,8 +52,6 @@ mod shared_data;
 pub mod consensus;
 pub mod detection;
 pub mod events;
-#[doc(hidden)]
-pub mod internal;
 pub mod replication;
 pub mod resilience;
 pub mod traffic;

@@ -99,7 +99,11 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
     fn fences(&self) -> bool {
         false
     }
+}
 
-    /// The settings as [`Any`], for downcasting.
-    fn as_any(&self) -> &dyn Any;
+impl dyn MachineSettings {
+    /// The settings, if they have type `S`. The bound rejects a type that no plan can hold.
+    pub fn downcast<S: MachineSettings>(&self) -> Option<&S> {
+        (self as &dyn Any).downcast_ref()
+    }
 }

@@ -61,7 +61,7 @@ pub use source::Source;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 
-use crate::driver::Leadership;
+use crate::driver::{Leadership, MachineSettings};
 use service_handlers::ServiceHandlers;
 
 /// The input of a simulation: a validated scenario with names resolved to indices.
@@ -142,7 +142,7 @@ impl Plan {
     }
 
     /// The nodes whose driver settings have type `M`, each with its initial settings.
-    pub fn nodes_with<M: 'static>(&self) -> impl Iterator<Item = (&NodeShape, &M)> {
+    pub fn nodes_with<M: MachineSettings>(&self) -> impl Iterator<Item = (&NodeShape, &M)> {
         let nodes = self.shape.topology.nodes.iter();
         nodes
             .zip(&self.settings[0].nodes)

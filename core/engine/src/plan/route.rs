@@ -9,7 +9,7 @@ use netsplit_machines::traffic::{LoadBalancer, Policy};
 
 use super::health::HealthCheckSettings;
 use super::message_times::MessageTimes;
-use crate::gate::Gates;
+use crate::gate::{GateSettings, Gates};
 use crate::vocabulary::{Outcome, Verb};
 
 /// The call policies of a route (caller-to-callee edge), such as timeouts, retries and load balancing.
@@ -230,9 +230,9 @@ impl RouteSettings {
     }
 
     /// The settings of the call's admission control policy (gate) whose settings type is `G`, if there is one.
-    pub fn gate_as<G: 'static>(&self) -> Option<&G> {
+    pub fn gate_as<G: GateSettings>(&self) -> Option<&G> {
         let gates = self.gates.iter().flatten();
-        let mut matching_settings = gates.filter_map(|gate| gate.as_any().downcast_ref());
+        let mut matching_settings = gates.filter_map(|gate| gate.downcast());
         matching_settings.next()
     }
 }

@@ -247,10 +247,10 @@ impl Settings {
 
 impl NodeSettings {
     /// The node's driver settings, or those of its embedded store, if they have type `M`.
-    pub fn machine_as<M: 'static>(&self) -> Option<&M> {
+    pub fn machine_as<M: MachineSettings>(&self) -> Option<&M> {
         let machine = self.machine.as_ref()?;
-        let own_settings = machine.as_any().downcast_ref();
-        own_settings.or_else(|| machine.embedded()?.as_any().downcast_ref())
+        let own_settings = machine.downcast();
+        own_settings.or_else(|| machine.embedded()?.downcast())
     }
 
     /// Creates handlers that run `program` for every operation (read, write and so on).

@@ -1,7 +1,5 @@
 //! Runs a [`CircuitBreaker`] as an admission control policy (gate) for outgoing calls.
 
-use std::any::Any;
-
 use netsplit_base::time::Instant;
 use netsplit_machines::resilience::{
     BreakerSettings, CircuitBreaker, Permit, Rejected, State, Transition,
@@ -18,10 +16,6 @@ impl GateSettings for BreakerSettings {
             breaker: CircuitBreaker::new(*self, now),
             admitted: Slab::default(),
         })
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }
 
@@ -68,7 +62,7 @@ impl BreakerGate {
 
 impl Gate for BreakerGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref() {
+        if let Some(settings) = settings.downcast() {
             self.breaker.configure(*settings);
         }
     }

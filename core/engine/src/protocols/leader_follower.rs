@@ -1,6 +1,5 @@
 //! A store with a leader and followers, see [`netsplit_machines::replication::leader_follower`].
 
-use std::any::Any;
 use std::ops::Range;
 
 use netsplit_base::time::Instant;
@@ -20,19 +19,17 @@ pub(super) struct LeaderFollowerProcess {
     machine: LeaderFollower<TaskId>,
     process_index: u32,
     settings: LeaderFollowerSettings,
-    min_in_sync: u32,
     timers: Timers<4>,
     observer: LogObserver,
     has_lost_disk: bool,
 }
 
 impl LeaderFollowerProcess {
-    pub(super) fn new(me: u32, settings: LeaderFollowerSettings, min_in_sync: u32) -> Self {
+    pub(super) fn new(me: u32, settings: LeaderFollowerSettings) -> Self {
         Self {
             machine: LeaderFollower::recover(settings, me, &[], &mut Vec::new()),
             process_index: me,
             settings,
-            min_in_sync,
             timers: Timers::default(),
             observer: LogObserver::default(),
             has_lost_disk: false,
@@ -58,7 +55,6 @@ impl Protocol for LeaderFollowerProcess {
         } else {
             self.machine = LeaderFollower::recover(self.settings, self.process_index, log, outputs);
         }
-        self.machine.set_min_in_sync(self.min_in_sync);
     }
 
     fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
@@ -172,7 +168,7 @@ impl Protocol for LeaderFollowerProcess {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<LeaderFollowerSettings>() {
+        if let Some(settings) = settings.downcast::<LeaderFollowerSettings>() {
             self.settings = *settings;
             self.machine.configure(*settings);
         }
@@ -222,7 +218,7 @@ impl MachineSettings for LeaderFollowerSettings {
     fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
         Box::new(crate::driver::Replica::new(
             replica_index,
-            LeaderFollowerProcess::new(replica_index, *self, 1),
+            LeaderFollowerProcess::new(replica_index, *self),
         ))
     }
 
@@ -244,47 +240,5 @@ impl MachineSettings for LeaderFollowerSettings {
             leader_follower::Reads::Causal => ConsistencyLevel::Causal,
             leader_follower::Reads::Bounded => ConsistencyLevel::Within(self.bound, self.versions),
         }
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
-}
-
-/// Leader-follower replication settings with a minimum number of in-sync replicas. They downcast to [`LeaderFollowerSettings`].
-#[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
-pub struct StrictLeaderFollower {
-    settings: LeaderFollowerSettings,
-    min_in_sync: u32,
-}
-
-impl StrictLeaderFollower {
-    /// Adds a minimum number of in-sync replicas to `settings`; see [`LeaderFollower::set_min_in_sync`].
-    pub fn new(settings: LeaderFollowerSettings, min_in_sync: u32) -> Self {
-        Self { settings, min_in_sync }
-    }
-}
-
-impl MachineSettings for StrictLeaderFollower {
-    fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
-        let protocol = LeaderFollowerProcess::new(replica_index, self.settings, self.min_in_sync);
-        Box::new(crate::driver::Replica::new(replica_index, protocol))
-    }
-
-    fn expected_events(&self) -> f64 {
-        self.settings.expected_events()
-    }
-
-    fn leadership(&self) -> Option<Leadership> {
-        self.settings.leadership()
-    }
-
-    fn read_promise(&self) -> ConsistencyLevel {
-        self.settings.read_promise()
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        &self.settings
     }
 }

@@ -1,7 +1,7 @@
 //! Adapters that run the state machines of `netsplit-machines` in a simulation: replication and consensus protocols, sagas and the circuit breaker.
 //!
-//! Each adapter implements [`MachineSettings`](crate::driver::MachineSettings) or [`GateSettings`](crate::gate::GateSettings) directly on the state
-//! machine's parameter type, so a plan stores the parameters without conversion.
+//! Each adapter implements [`MachineSettings`](crate::driver::MachineSettings) or [`GateSettings`](crate::gate::GateSettings) for exactly one type:
+//! the parameters of its state machine, or a struct that adds the settings of the driver.
 
 mod breaker;
 mod commands;
@@ -10,11 +10,9 @@ mod log_observer;
 mod multi_leader;
 mod multi_paxos;
 mod paxos;
-pub(crate) mod quorum;
-pub(crate) mod raft;
+mod quorum;
+mod raft;
 pub mod saga;
 
-#[doc(hidden)]
-pub use leader_follower::StrictLeaderFollower;
 pub use log_observer::LogEntry;
-pub use raft::RaftWithLease;
+pub use raft::RaftSettings;

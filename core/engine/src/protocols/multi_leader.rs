@@ -1,7 +1,5 @@
 //! A store whose replicas all take writes, see [`netsplit_machines::replication::multi_leader`].
 
-use std::any::Any;
-
 use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
 use netsplit_machines::replication::multi_leader::{
@@ -182,7 +180,7 @@ impl Protocol for MultiLeaderReplica {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<MultiLeaderSettings>() {
+        if let Some(settings) = settings.downcast::<MultiLeaderSettings>() {
             self.settings = *settings;
             self.machine.configure(*settings);
         }
@@ -251,9 +249,5 @@ impl MachineSettings for MultiLeaderSettings {
         } else {
             ConsistencyLevel::Unsaid
         }
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

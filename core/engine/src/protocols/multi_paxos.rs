@@ -1,6 +1,5 @@
 //! A store replicated by Multi-Paxos, see [`netsplit_machines::consensus::multi_paxos`].
 
-use std::any::Any;
 use std::ops::Range;
 
 use netsplit_base::machine::Output;
@@ -239,9 +238,5 @@ impl MachineSettings for Parameters {
 
     fn deduplicates_attempts(&self) -> bool {
         true
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

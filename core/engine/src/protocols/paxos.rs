@@ -1,7 +1,5 @@
 //! A store that runs Paxos for each log entry, see [`netsplit_machines::consensus::paxos`].
 
-use std::any::Any;
-
 use netsplit_base::time::Instant;
 use netsplit_machines::consensus::ClientReply;
 use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
@@ -109,7 +107,7 @@ impl Protocol for PaxosProcess {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(parameters) = settings.as_any().downcast_ref::<Parameters>() {
+        if let Some(parameters) = settings.downcast::<Parameters>() {
             self.parameters = *parameters;
             self.paxos.configure(*parameters);
         }
@@ -174,9 +172,5 @@ impl MachineSettings for Parameters {
 
     fn deduplicates_attempts(&self) -> bool {
         true
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

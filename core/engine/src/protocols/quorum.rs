@@ -1,18 +1,14 @@
 //! A quorum store, see [`netsplit_machines::replication::quorum`]. Every process is both a replica and a coordinator, unless the store has
 //! dedicated coordinators or spares.
 
-use std::any::Any;
-
 use crate::driver::{ConsistencyLevel, Driver, Replica};
 use std::collections::BTreeMap;
 
 use netsplit_base::random::RandomKey;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
-use netsplit_machines::internal::{is_coordinating, seed_read_routing};
 use netsplit_machines::replication::quorum::{
-    Input, Quorum, QuorumMessage, QuorumReply, QuorumSettings, QuorumVariants, Record, Ring, Round,
-    Timer,
+    Input, Quorum, QuorumMessage, QuorumReply, QuorumSettings, Record, Round, Timer,
 };
 
 use crate::driver::operation_keys::RoundTrip;
@@ -33,7 +29,6 @@ pub(super) struct QuorumReplica {
     /// The incarnation: the number of crashes so far.
     life: u32,
     settings: QuorumSettings,
-    variants: QuorumVariants,
     /// Number of durable records observed so far, across restarts.
     observed_count: usize,
     checkpoint: Checkpoint<RecordKey, Record>,
@@ -65,13 +60,12 @@ fn compact_record(records: &mut BTreeMap<RecordKey, Record>, record: Record) {
 }
 
 impl QuorumReplica {
-    pub(super) fn new(me: u32, settings: QuorumSettings, variants: QuorumVariants) -> Self {
+    pub(super) fn new(me: u32, settings: QuorumSettings) -> Self {
         Self {
-            quorum: Quorum::recover(settings, me, 0, &[]).with_variants(variants),
+            quorum: Quorum::recover(settings, me, 0, &[]),
             process_index: me,
             life: 0,
             settings,
-            variants,
             observed_count: 0,
             checkpoint: Checkpoint::default(),
         }
@@ -89,8 +83,7 @@ impl Protocol for QuorumReplica {
         self.life = incarnation;
         let log = self.checkpoint.compact(log, compact_record);
         // Round ids include the incarnation, so a late response from before the crash cannot count towards a new quorum.
-        self.quorum = Quorum::recover(self.settings, self.process_index, incarnation, &log)
-            .with_variants(self.variants);
+        self.quorum = Quorum::recover(self.settings, self.process_index, incarnation, &log);
         self.quorum.start(outputs);
     }
 
@@ -209,11 +202,11 @@ impl Protocol for QuorumReplica {
 
     fn is_in_flight(&self, operation: u64) -> bool {
         let round = Round { incarnation: (operation >> 32) as u32, number: operation as u32 };
-        is_coordinating(&self.quorum, round)
+        self.quorum.is_coordinating(round)
     }
 
     fn set_request_key(&mut self, key: RandomKey) {
-        seed_read_routing(&mut self.quorum, key);
+        self.quorum.seed_read_routing(key);
     }
 
     /// There is no leader: the process that receives a request coordinates it.
@@ -223,7 +216,7 @@ impl Protocol for QuorumReplica {
 
     /// Applies new settings, which take effect with the next operation.
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<QuorumSettings>() {
+        if let Some(settings) = settings.downcast::<QuorumSettings>() {
             self.settings = *settings;
             self.quorum.configure(*settings);
         }
@@ -258,7 +251,7 @@ impl Protocol for QuorumReplica {
             (ReportName::UnderWay, self.quorum.under_way()),
             (ReportName::Hints, self.quorum.hints()),
         ];
-        run.report(&report_values[..2 + usize::from(self.variants.coordinator_hints)]);
+        run.report(&report_values[..2 + usize::from(self.settings.variants.coordinator_hints)]);
     }
 
     fn observe_durable(&mut self, log: &[Record], run: &mut dyn Runtime) {
@@ -291,7 +284,7 @@ fn observation_of(record: &Record) -> Observed {
 
 impl MachineSettings for QuorumSettings {
     fn driver(&self, process_index: u32, _: u32) -> Box<dyn Driver> {
-        let protocol = QuorumReplica::new(process_index, *self, QuorumVariants::default());
+        let protocol = QuorumReplica::new(process_index, *self);
         Box::new(Replica::new(process_index, protocol))
     }
 
@@ -309,64 +302,24 @@ impl MachineSettings for QuorumSettings {
             ConsistencyLevel::Unsaid
         }
     }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
 }
 
-/// The settings of a quorum store, including its protocol variants. They downcast to [`QuorumSettings`].
-#[derive(Clone, Copy, Debug, Default)]
-pub struct QuorumStore {
-    /// The quorum sizes and timeouts.
-    pub settings: QuorumSettings,
-    /// The protocol variants, such as coordinator hints. They cannot change during a run.
-    pub variants: QuorumVariants,
-}
-
-impl QuorumStore {
+impl Plan {
     /// The initial settings of a node, if it is a quorum store.
-    pub fn of(plan: &Plan, node: usize) -> Option<Self> {
-        let machine = plan.settings[0].nodes.get(node)?.machine.as_deref()?;
-        let store_with_variants = (machine as &dyn Any).downcast_ref::<Self>();
-        Some(Self {
-            settings: *machine.as_any().downcast_ref()?,
-            variants: store_with_variants.map(|store| store.variants).unwrap_or_default(),
-        })
+    pub fn quorum_store(&self, node: usize) -> Option<&QuorumSettings> {
+        self.settings[0].nodes.get(node)?.machine.as_deref()?.downcast()
     }
 
-    /// The quorum stores of a plan.
-    pub fn all(plan: &Plan) -> impl Iterator<Item = (&NodeShape, Self)> {
-        let nodes = plan.shape.topology.nodes.iter().enumerate();
-        nodes.filter_map(|(index, node)| Some((node, Self::of(plan, index)?)))
-    }
-
-    /// The hash ring that assigns the store's keys to replicas.
-    pub fn ring(&self) -> Ring {
-        self.variants.ring(&self.settings)
-    }
-
-    /// True if a read can return the stored record. Only hints kept on a coordinator are unreadable.
-    pub fn is_readable(&self, record: &Observed) -> bool {
-        !self.variants.coordinator_hints || !matches!(record, Observed::Hinted { .. })
+    /// The quorum stores, each with its initial settings.
+    pub fn quorum_stores(&self) -> impl Iterator<Item = (&NodeShape, &QuorumSettings)> {
+        let nodes = self.shape.topology.nodes.iter().enumerate();
+        nodes.filter_map(|(index, node)| Some((node, self.quorum_store(index)?)))
     }
 }
 
-impl MachineSettings for QuorumStore {
-    fn driver(&self, process_index: u32, _: u32) -> Box<dyn Driver> {
-        let protocol = QuorumReplica::new(process_index, self.settings, self.variants);
-        Box::new(Replica::new(process_index, protocol))
-    }
-
-    fn expected_events(&self) -> f64 {
-        self.settings.expected_events()
-    }
-
-    fn read_promise(&self) -> ConsistencyLevel {
-        self.settings.read_promise()
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        &self.settings
+impl Observed {
+    /// True if a read of a quorum store can return this stored record. Only hints kept on a coordinator are unreadable.
+    pub fn is_readable(&self, store: &QuorumSettings) -> bool {
+        !store.variants.coordinator_hints || !matches!(self, Self::Hinted { .. })
     }
 }

@@ -47,8 +47,3 @@ pub struct HandlerRun {
     /// The time of the response.
     pub at: Instant,
 }
-
-/// See [`SagaEffects::overtaken_steps`].
-pub fn overtaken_steps(recording: &super::Recording) -> &[IdempotencyKey] {
-    &recording.sagas.overtaken_steps
-}

@@ -233,8 +233,11 @@ impl Delay {
     /// Classifies a wait before an attempt. It is for a connection if no other policy of the route can make a call wait.
     pub fn before_attempt(plan: &Plan, route: u16, at: Instant) -> Self {
         let settings = &settings_at(plan, at).routes[usize::from(route)];
-        let queues =
-            settings.gates.iter().flatten().filter(|gate| !gate.as_any().is::<BreakerSettings>());
+        let queues = settings
+            .gates
+            .iter()
+            .flatten()
+            .filter(|gate| gate.downcast::<BreakerSettings>().is_none());
         if settings.has_pool && queues.count() == 1 { Self::Connection } else { Self::Admission }
     }
 }

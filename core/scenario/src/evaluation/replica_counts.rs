@@ -2,7 +2,6 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::Capacity;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
@@ -108,7 +107,7 @@ pub(super) fn utilisation(
     let Some(counts) = replica_counts.0.get(&(node as u16)) else {
         let node_info = &facts.plan.shape.topology.nodes[node];
         // The coordinators of a quorum store take the calls, but its replicas do the work.
-        let processes = match QuorumStore::of(facts.plan, node) {
+        let processes = match facts.plan.quorum_store(node) {
             Some(_) => node_info.member_processes().len(),
             None => node_info.endpoints().len(),
         };

@@ -7,8 +7,15 @@ use netsplit_machines::resilience::{
 use netsplit_machines::resilience::{ConnectBackoff, ConnectionSettings};
 
 /// The resolved settings of a bulkhead.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct ResolvedBulkhead(pub BulkheadSettings);
+#[derive(Clone, Debug)]
+pub struct ResolvedBulkhead {
+    /// The limits for all instances of the callee together.
+    pub total: BulkheadSettings,
+    /// The permits for each instance, of which the last applies to all further ones. Empty if there is only the total limit.
+    pub(super) instance_permits: Vec<u32>,
+    /// True if an attempt waits for the instance that load balancing picks, even if another has a free permit.
+    pub(super) sticky: bool,
+}
 
 /// The resolved settings of a limit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

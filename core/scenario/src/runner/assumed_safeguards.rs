@@ -3,7 +3,6 @@
 
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::summary::{CheckOutcome, Verdict};
-use netsplit_engine::internal::overtaken_steps;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 
@@ -77,7 +76,7 @@ fn replicated_writer<'a>(
 
 fn retried_compensation(facts: &EvaluationContext<'_>) -> Option<String> {
     let plan = facts.plan;
-    let steps = overtaken_steps(facts.recording);
+    let steps = &facts.recording.sagas.overtaken_steps;
     let first = steps.first()?;
     let orchestrator = &plan.shape.topology.nodes[(first.saga >> 32) as usize];
     let undo = plan.orchestrator(orchestrator.first)?.call(first.step)?.compensation?;

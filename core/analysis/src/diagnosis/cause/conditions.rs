@@ -7,7 +7,7 @@ use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::{QuorumStore, settings_at};
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
@@ -189,8 +189,8 @@ impl<'a> RunConditions<'a> {
     pub(super) fn has_spare_replicas(&self, process: u32, key: Option<u32>, at: Instant) -> bool {
         let node = usize::from(self.plan.shape.processes[process as usize].node);
         let (cut, down) = self.unreachable_peer_counts(process, key, at);
-        QuorumStore::of(self.plan, node).is_some_and(|QuorumStore { settings, variants }| {
-            variants.read_routing.is_none()
+        self.plan.quorum_store(node).is_some_and(|settings| {
+            settings.variants.read_routing.is_none()
                 && settings.regions == Regions::default()
                 && cut + down + settings.read.max(settings.write) <= settings.replicas
         })
@@ -235,7 +235,7 @@ impl<'a> RunConditions<'a> {
     /// The replicas of a process's node; on a ring, only those of `key`.
     fn replicas(&self, process: u32, key: Option<u32>) -> impl Iterator<Item = u32> {
         let node = usize::from(self.plan.shape.processes[process as usize].node);
-        let placement = key.and_then(|key| Some((QuorumStore::of(self.plan, node)?.ring(), key)));
+        let placement = key.and_then(|key| Some((self.plan.quorum_store(node)?.ring(), key)));
         let shape = node_of(self.plan, process);
         shape.member_processes().filter(move |member| {
             placement.is_none_or(|(ring, key)| ring.stores(member - shape.first, key))
@@ -323,7 +323,7 @@ impl<'a> RunConditions<'a> {
         if let Some(replica) = reachable.filter(|_| shape.peer_routes[index].is_some()) {
             let stall = self.stall_at(replica, at).map(|stall| (stall, Place::Process(replica)));
             return stall.or_else(|| {
-                QuorumStore::of(self.plan, index).filter(|store| !store.ring().is_sharded())?;
+                self.plan.quorum_store(index).filter(|store| !store.ring().is_sharded())?;
                 self.unreachable_dependency(replica, None, at)
             });
         }
@@ -342,7 +342,7 @@ impl<'a> RunConditions<'a> {
 fn ring_keys(plan: &Plan, recording: &Recording) -> SortedMap<(u16, Instant), Option<u32>> {
     let mut keys = SortedMap::new();
     for call in &recording.store_calls {
-        if QuorumStore::of(plan, call.store.into()).is_some_and(|store| store.ring().is_sharded()) {
+        if plan.quorum_store(call.store.into()).is_some_and(|store| store.ring().is_sharded()) {
             let known = keys.entry((call.store, call.invoked)).or_insert(Some(call.key));
             known.take_if(|key| *key != call.key);
         }

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::{Activity, ActivityChain, QuorumStore, Trigger};
+use netsplit_engine::internal::{Activity, ActivityChain, Trigger};
 use netsplit_scenario::internal::cause::Delay;
 
 use super::Place;
@@ -292,7 +292,7 @@ impl<'a> CriticalPathBuilder<'a> {
                 .unreachable_dependency(process, middle)
                 .or_else(|| {
                     // A quorum coordinator does not resend to a replica that has since restarted.
-                    QuorumStore::of(plan, place.node(&plan.shape).into())?;
+                    plan.quorum_store(place.node(&plan.shape).into())?;
                     self.unreachable_dependency(process, activity.from)
                 })
                 .unwrap_or((Delay::Timer, place)),

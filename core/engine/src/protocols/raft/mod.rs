@@ -2,9 +2,7 @@
 
 mod observe;
 
-use std::any::Any;
 use std::ops::Range;
-use std::sync::Arc;
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::{Instant, Span};
@@ -39,19 +37,14 @@ pub(super) struct RaftReplica {
     pub(super) observer: LogObserver,
     /// The last observed membership.
     pub(super) observed_members: GroupMembers,
-    parameters: Parameters,
-    options: RaftOptions,
+    settings: RaftSettings,
     /// True if the configured membership has changed and Raft has not been told yet.
     has_new_membership: bool,
 }
 
 impl RaftReplica {
-    pub(super) fn new(
-        replica_index: u32,
-        replicas: u32,
-        parameters: Parameters,
-        options: RaftOptions,
-    ) -> Self {
+    pub(super) fn new(replica_index: u32, replicas: u32, settings: RaftSettings) -> Self {
+        let parameters = settings.parameters;
         let initial_members = parameters.members.unwrap_or(Members::first(replicas));
         let mut ignored_outputs = Vec::new();
         Self {
@@ -62,19 +55,18 @@ impl RaftReplica {
                 Durable::default(),
                 &mut ignored_outputs,
             ),
-            forwarder: Forwarder::new(options.forwarding),
+            forwarder: Forwarder::new(settings.forwarding),
             timers: Timers::default(),
             observer: LogObserver::default(),
             observed_members: GroupMembers::first(replicas),
-            parameters,
-            options,
+            settings,
             has_new_membership: false,
         }
     }
 
     /// True if followers serve reads. Their apply lag is modelled only in that case.
     fn has_follower_reads(&self) -> bool {
-        matches!(self.parameters.read_mode, ReadMode::Any | ReadMode::Causal)
+        matches!(self.settings.parameters.read_mode, ReadMode::Any | ReadMode::Causal)
     }
 }
 
@@ -89,13 +81,12 @@ impl Protocol for RaftReplica {
     const USES_MONOTONIC_CLOCK: bool = true;
 
     fn recover(&mut self, incarnation: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>) {
-        let options = self.options;
-        self.forwarder = Forwarder::new(options.forwarding);
+        self.forwarder = Forwarder::new(self.settings.forwarding);
         self.forwarder.run(&mut self.raft, outputs, |raft, out| {
-            *raft = options.apply_to(raft.restart(log, out));
+            *raft = raft.restart(log, out);
         });
         // The preferred leader calls an immediate election only on its first start. After a restart, that could depose a healthy leader.
-        if incarnation == 0 && options.first_leader == Some(self.raft.me()) {
+        if incarnation == 0 && self.settings.first_leader == Some(self.raft.me()) {
             outputs.push(Output::timer(Timer::Election, Span::ZERO));
         }
         self.has_new_membership = false;
@@ -146,7 +137,7 @@ impl Protocol for RaftReplica {
 
     /// A follower that waits for its leader needs its threads to apply entries.
     fn frees_thread(&self, _: &Request) -> bool {
-        self.options.forwarding != Forwarding::Redirect && self.leads().is_none()
+        self.settings.forwarding != Forwarding::Redirect && self.leads().is_none()
     }
 
     fn unapplied(&self) -> Range<u64> {
@@ -177,7 +168,7 @@ impl Protocol for RaftReplica {
     }
 
     fn postpone_election(&self, input: &Self::Input) -> Option<Effect<Self>> {
-        let Parameters { election_min: min, election_max: max, .. } = self.parameters;
+        let Parameters { election_min: min, election_max: max, .. } = self.settings.parameters;
         let is_election = matches!(input, ReplicaInput::Local(Input::Timer(Timer::Election)));
         is_election.then_some(Output::SetTimer { timer: Timer::Election, min, max })
     }
@@ -221,7 +212,7 @@ impl Protocol for RaftReplica {
 
     /// The applied index, here or at the leader that has replied, which covers the value just read or written.
     fn seen(&self, _: &Self::Reply) -> u32 {
-        if self.parameters.read_mode == ReadMode::Causal {
+        if self.settings.parameters.read_mode == ReadMode::Causal {
             self.raft.last_applied().max(self.forwarder.replied_index()) as u32
         } else {
             0
@@ -229,17 +220,17 @@ impl Protocol for RaftReplica {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<Parameters>() {
-            self.has_new_membership |= self.parameters.members != settings.members;
-            self.parameters.members = settings.members;
+        if let Some(RaftSettings { parameters, .. }) = settings.downcast() {
+            self.has_new_membership |= self.settings.parameters.members != parameters.members;
+            self.settings.parameters.members = parameters.members;
             // A replica that is down gets no input now. It acts on the new membership when it restarts.
-            self.raft.configure(settings.members);
+            self.raft.configure(parameters.members);
         }
     }
 
     fn configured(&mut self) -> Option<Self::Input> {
         let has_new_membership = std::mem::take(&mut self.has_new_membership);
-        let members = self.parameters.members.filter(|_| has_new_membership);
+        let members = self.settings.parameters.members.filter(|_| has_new_membership);
         members.map(|members| ReplicaInput::Local(Input::Members(members)))
     }
 
@@ -271,9 +262,20 @@ impl Protocol for RaftReplica {
     }
 }
 
-impl MachineSettings for Parameters {
+/// The settings of a store that Raft replicates.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct RaftSettings {
+    /// The parameters of each replica's state machine.
+    pub parameters: Parameters,
+    /// What a follower does with a request for the leader.
+    pub forwarding: Forwarding,
+    /// The index of the replica that starts the first election at once.
+    pub first_leader: Option<u32>,
+}
+
+impl MachineSettings for RaftSettings {
     fn driver(&self, replica_index: u32, processes: u32) -> Box<dyn Driver> {
-        let protocol = RaftReplica::new(replica_index, processes, *self, RaftOptions::default());
+        let protocol = RaftReplica::new(replica_index, processes, *self);
         Box::new(Replica::new(replica_index, protocol))
     }
 
@@ -287,7 +289,7 @@ impl MachineSettings for Parameters {
     }
 
     fn read_promise(&self) -> ConsistencyLevel {
-        match self.read_mode {
+        match self.parameters.read_mode {
             ReadMode::LeaderLocal | ReadMode::ReadIndex | ReadMode::Any => ConsistencyLevel::Unsaid,
             ReadMode::Causal => ConsistencyLevel::Causal,
         }
@@ -295,99 +297,5 @@ impl MachineSettings for Parameters {
 
     fn deduplicates_attempts(&self) -> bool {
         true
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
-}
-
-/// Raft settings in addition to those in [`Parameters`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct RaftOptions {
-    /// Duration of the leader lease, if lease reads are enabled.
-    pub lease: Option<Span>,
-    /// See [`Raft::with_sticky_followers`].
-    pub sticky_followers: bool,
-    /// See [`Raft::with_commit_announcements`].
-    pub announce_commits: bool,
-    /// See [`Raft::with_ignored_candidates`].
-    pub ignore_candidates: bool,
-    /// What a follower does with a request for the leader.
-    pub forwarding: Forwarding,
-    /// The index of the replica that starts the first election at once.
-    pub first_leader: Option<u32>,
-}
-
-impl RaftOptions {
-    fn apply_to<R>(self, mut raft: Raft<Command, KeyValue, R>) -> Raft<Command, KeyValue, R> {
-        if let Some(duration) = self.lease {
-            raft = raft.with_lease(duration);
-        }
-        if self.sticky_followers {
-            raft = raft.with_sticky_followers();
-        }
-        if self.announce_commits {
-            raft = raft.with_commit_announcements();
-        }
-        if self.ignore_candidates {
-            raft = raft.with_ignored_candidates();
-        }
-        raft
-    }
-
-    /// The options of a node's store; `None` unless Raft replicates it.
-    pub fn of(machine: &dyn MachineSettings) -> Option<Self> {
-        let store = machine.embedded().unwrap_or(machine);
-        let settings_with_options = (store as &dyn Any).downcast_ref::<RaftWithLease>();
-        let is_raft = store.as_any().is::<Parameters>();
-        is_raft.then(|| settings_with_options.map(|settings| settings.options).unwrap_or_default())
-    }
-
-    /// The settings of a group with these options.
-    pub fn settings(self, parameters: Parameters) -> Arc<dyn MachineSettings> {
-        Arc::new(RaftWithLease { parameters, options: self })
-    }
-}
-
-/// The settings of a Raft group with lease reads or other options. They downcast to [`Parameters`], like the settings of any other Raft group.
-#[derive(Clone, Copy, Debug)]
-pub struct RaftWithLease {
-    parameters: Parameters,
-    options: RaftOptions,
-}
-
-impl RaftWithLease {
-    /// Settings with a lease of this duration; see [`Raft::with_lease`].
-    pub fn new(parameters: Parameters, duration: Span) -> Self {
-        let options = RaftOptions { lease: Some(duration), ..RaftOptions::default() };
-        Self { parameters, options }
-    }
-}
-
-impl MachineSettings for RaftWithLease {
-    fn driver(&self, replica_index: u32, processes: u32) -> Box<dyn Driver> {
-        let protocol = RaftReplica::new(replica_index, processes, self.parameters, self.options);
-        Box::new(Replica::new(replica_index, protocol))
-    }
-
-    fn expected_events(&self) -> f64 {
-        self.parameters.expected_events()
-    }
-
-    fn leadership(&self) -> Option<Leadership> {
-        self.parameters.leadership()
-    }
-
-    fn read_promise(&self) -> ConsistencyLevel {
-        self.parameters.read_promise()
-    }
-
-    fn deduplicates_attempts(&self) -> bool {
-        true
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        &self.parameters
     }
 }

@@ -20,4 +20,6 @@ pub mod waiting;
 pub(crate) use calls::is_rejection;
 #[doc(hidden)]
 pub use calls::{CallStep, CallTarget, StepCall};
-pub use settings::{BalanceChange, OrchestratorSettings, ParticipantSettings, SagaStepPlan};
+pub use settings::{
+    BalanceChange, OrchestratorSettings, ParticipantSettings, RemoteLog, SagaStepPlan,
+};

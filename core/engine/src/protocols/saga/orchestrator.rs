@@ -10,7 +10,7 @@ use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga::{
     self, Command, CommandReply, IdempotencyKey, Input, Orchestrator, Phase, Record, SagaCommand,
-    SagaReply, SagaSettings, Step, UndoPolicy,
+    SagaReply, SagaSettings, Step,
 };
 
 use super::calls::{CallStep, PendingCalls, StepCall, is_rejection};
@@ -37,7 +37,6 @@ enum Timeout {
 /// The driver of one saga orchestrator process, with its log and timers.
 pub(super) struct OrchestratorDriver {
     settings: OrchestratorSettings,
-    undo: UndoPolicy,
     /// The upper 32 bits of this orchestrator's saga ids; the lower 32 are the client request.
     id_prefix: u32,
     machine: Orchestrator<Command, TaskId>,
@@ -67,7 +66,7 @@ fn saga_steps(settings: &OrchestratorSettings, key: u32) -> Arc<[Step<Command>]>
 }
 
 impl OrchestratorDriver {
-    pub(super) fn new(settings: OrchestratorSettings, undo: UndoPolicy, number: u32) -> Self {
+    pub(super) fn new(settings: OrchestratorSettings, number: u32) -> Self {
         let log = TransactionLog::new(number, settings.replicas, |record, run| match *record {
             Record::Begun { saga, .. } => run.transaction_key(saga, 0, 0),
             Record::Done { saga, step } => run.transaction_key(saga, step, 1),
@@ -82,7 +81,6 @@ impl OrchestratorDriver {
             log,
             archive: Archive::default(),
             settings,
-            undo,
             waiting_requests: SortedSet::new(),
             calls: PendingCalls::default(),
             skipped_compensations: VecDeque::new(),
@@ -160,7 +158,6 @@ impl OrchestratorDriver {
             return self.execute_outputs(outputs, None, run);
         }
         self.machine.configure(self.settings.patience);
-        self.machine.set_undo_policy(self.undo);
         action(&mut self.machine, &mut outputs);
         let new_state = self.machine.state(saga);
         let has_new_phase = old_state.phase != new_state.phase;
@@ -201,7 +198,7 @@ impl OrchestratorDriver {
             Output::CancelTimer(saga) => {
                 self.cancel_timer(saga);
                 // No compensation has replaced the actions that were still running.
-                if !self.undo.compensates_unknown {
+                if !self.settings.patience.undo.compensates_unknown {
                     self.time_out_commands(saga, run);
                 }
             }
@@ -501,7 +498,7 @@ impl Driver for OrchestratorDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<OrchestratorSettings>() {
+        if let Some(settings) = settings.downcast::<OrchestratorSettings>() {
             self.settings = settings.clone();
         }
     }

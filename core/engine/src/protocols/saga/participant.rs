@@ -7,7 +7,7 @@ use netsplit_machines::transactions::saga::{
 };
 
 use super::commands::{InService, Sender, accepts};
-use super::settings::{ParticipantSettings, RemoteLogSettings};
+use super::settings::ParticipantSettings;
 use super::stored::{AGAIN, Completed, StoredLog};
 use super::waiting::{DeferredEffect, next_output, split_outputs};
 use crate::driver::operation_keys::with_random_key;
@@ -32,12 +32,12 @@ pub(super) struct ParticipantDriver {
 }
 
 impl ParticipantDriver {
-    pub(super) fn new(settings: ParticipantSettings, stored: Option<(StoredLog, Span)>) -> Self {
+    pub(super) fn new(settings: ParticipantSettings) -> Self {
         Self {
+            remote_log: settings.remote_log.map(|log| (StoredLog::new(log.route), log.retry_delay)),
             settings,
             machine: Participant::default(),
             disk: Disk::default(),
-            remote_log: stored,
             is_recovering: false,
             total_balance: 0,
             in_service: InService::default(),
@@ -217,12 +217,11 @@ impl Driver for ParticipantDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<ParticipantSettings>() {
+        if let Some(settings) = settings.downcast::<ParticipantSettings>() {
             self.settings = settings.clone();
-        } else if let Some(settings) = settings.as_any().downcast_ref::<RemoteLogSettings>()
-            && let Some((_, retry_delay)) = &mut self.remote_log
-        {
-            (self.settings, *retry_delay) = (settings.base.clone(), settings.retry_delay);
+            if let Some(((_, delay), log)) = self.remote_log.as_mut().zip(settings.remote_log) {
+                *delay = log.retry_delay;
+            }
         }
     }
 

@@ -1,7 +1,5 @@
 //! The resolved settings of saga orchestrators and participants.
 
-use std::any::Any;
-
 use netsplit_base::random::Sampler;
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga;
@@ -9,7 +7,6 @@ use netsplit_machines::transactions::saga;
 use super::calls::CallStep;
 use super::orchestrator::OrchestratorDriver;
 use super::participant::ParticipantDriver;
-use super::stored::StoredLog;
 use crate::driver::{Driver, MachineSettings};
 use crate::plan::Plan;
 
@@ -18,7 +15,7 @@ use crate::plan::Plan;
 pub struct OrchestratorSettings {
     /// Index of the orchestrator's node, which forms the upper 32 bits of its saga ids.
     pub node: u16,
-    /// The timeouts and retry limits of commands.
+    /// The timeouts and retry limits of commands, and the undo policy.
     #[doc(alias = "timeouts")]
     pub patience: saga::SagaSettings,
     /// The saga timeout: a saga that is still running after this duration begins to compensate. `None` for no timeout.
@@ -92,6 +89,17 @@ pub struct ParticipantSettings {
     pub refuse: f64,
     /// The service time of a command.
     pub work: Sampler,
+    /// The store that keeps the participant's log; `None` for its own disk.
+    pub remote_log: Option<RemoteLog>,
+}
+
+/// A store that keeps the log of a saga participant.
+#[derive(Clone, Copy, Debug)]
+pub struct RemoteLog {
+    /// Index of the route (caller-to-callee edge) to the store.
+    pub route: u16,
+    /// The delay before a failed call to the store is retried.
+    pub retry_delay: Span,
 }
 
 impl OrchestratorSettings {
@@ -115,7 +123,7 @@ impl OrchestratorSettings {
 
 impl MachineSettings for OrchestratorSettings {
     fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(OrchestratorDriver::new(self.clone(), saga::UndoPolicy::default(), replica_index))
+        Box::new(OrchestratorDriver::new(self.clone(), replica_index))
     }
 
     /// True if any step is a call, because such a step is called again after a restart or failover.
@@ -129,43 +137,9 @@ impl MachineSettings for OrchestratorSettings {
         let step_count = self.steps.len() as f64;
         1.0 + 6.0 * step_count + 3.0 * (step_count + 1.0) * f64::from(self.replicas - 1)
     }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
-}
-
-/// The settings of an orchestrator with its undo policy. They downcast to [`OrchestratorSettings`].
-#[derive(Debug)]
-pub struct SagaWithUndoPolicy(pub OrchestratorSettings, pub saga::UndoPolicy);
-
-impl MachineSettings for SagaWithUndoPolicy {
-    fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(OrchestratorDriver::new(self.0.clone(), self.1, replica_index))
-    }
-
-    fn repeats(&self) -> bool {
-        self.0.repeats()
-    }
-
-    fn expected_events(&self) -> f64 {
-        self.0.expected_events()
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        &self.0
-    }
 }
 
 impl ParticipantSettings {
-    /// Returns settings that keep the participant's log in the remote store that `route` leads to. Failed calls to the store are
-    /// retried after `pause`.
-    #[doc(hidden)]
-    pub fn with_store(self, route: u16, pause: Span) -> impl MachineSettings {
-        let base = self;
-        RemoteLogSettings { base, route, retry_delay: pause }
-    }
-
     /// The initial state of the participant's bank accounts, as `(account index, opening balance)` pairs.
     #[doc(hidden)]
     pub fn opened(&self) -> Vec<(u32, i64)> {
@@ -176,43 +150,12 @@ impl ParticipantSettings {
 
 impl MachineSettings for ParticipantSettings {
     fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(ParticipantDriver::new(self.clone(), None))
+        Box::new(ParticipantDriver::new(self.clone()))
     }
 
     /// Returns zero, because the orchestrator's estimate already includes the participant's events.
     fn expected_events(&self) -> f64 {
         0.0
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
-}
-
-/// The settings of a participant whose log is in a remote store; see [`ParticipantSettings::with_store`].
-#[derive(Debug)]
-pub(super) struct RemoteLogSettings {
-    pub(super) base: ParticipantSettings,
-    route: u16,
-    pub(super) retry_delay: Span,
-}
-
-impl MachineSettings for RemoteLogSettings {
-    fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
-        let remote_log = Some((StoredLog::new(self.route), self.retry_delay));
-        Box::new(ParticipantDriver::new(self.base.clone(), remote_log))
-    }
-
-    fn expected_events(&self) -> f64 {
-        self.base.expected_events()
-    }
-
-    fn embedded(&self) -> Option<&dyn MachineSettings> {
-        Some(&self.base)
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }
 

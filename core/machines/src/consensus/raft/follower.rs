@@ -41,7 +41,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     ) {
         let had_leader = self.volatile.leader.replace(leader).is_some();
         self.volatile.heard_at = Some(now);
-        if !(self.is_sticky && had_leader) {
+        if !(self.parameters.sticky_followers && had_leader) {
             self.set_election_timer(out);
         }
     }

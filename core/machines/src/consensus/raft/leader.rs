@@ -304,7 +304,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let max_in_flight = u64::from(self.parameters.in_flight);
         let progress = &self.leader_state.progress[from as usize];
         // Commits are not announced to a follower that is being probed.
-        let has_missed_commit = self.announces_commits
+        let has_missed_commit = self.parameters.announce_commits
             && was_probing
             && old_commit_index > 0
             && old_commit_index == self.volatile.commit_index;
@@ -358,7 +358,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let is_current_term = position.is_some_and(|position| position.term == self.term());
         if index > self.volatile.commit_index && is_current_term {
             self.commit_up_to(index, out);
-            if self.announces_commits {
+            if self.parameters.announce_commits {
                 // The other followers get the commit index with their next entries.
                 self.send_entries_to(
                     |progress, last_index| !progress.is_probing && progress.next_index > last_index,

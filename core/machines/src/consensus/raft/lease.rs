@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use netsplit_base::time::{Instant, Span};
 
 use super::super::StateMachine;
-use super::{Input, Raft, RaftMessage, Role};
+use super::{Input, Raft, RaftMessage, Role, Term};
 
 /// A replica's lease settings and volatile lease state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -19,33 +19,14 @@ pub(super) struct Lease {
     round_expiries: VecDeque<(u64, Instant)>,
 }
 
-impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
-    /// Enables lease reads in the modes [`ReadIndex`](super::ReadMode::ReadIndex) and [`Causal`](super::ReadMode::Causal). Call it
-    /// after [`Raft::recover`], on every replica of the group.
-    ///
-    /// ```text
-    /// leader     round r starts     a majority has replied         lease ends
-    ///            |------------------|==== local reads =============|
-    /// follower         |---- ignores RequestVote for `election_min` ----|
-    ///                  receives round r
-    /// ```
-    ///
-    /// The lease counts from the start of the round, before any follower received it. Every election needs a vote from the majority that
-    /// replied, so the lease is safe if it ends before their `election_min` does. Each replica measures on its own clock: the lease must
-    /// be at most `election_min` divided by the ratio of the fastest clock's rate to the slowest. Without a lease, reads use `ReadIndex`.
-    ///
-    /// Reads stay linearizable if no clock runs more than `election_min / duration` times as fast as the leader's clock.
-    #[must_use]
-    pub fn with_lease(mut self, duration: Span) -> Self {
-        self.lease = Some(Lease {
-            duration,
-            has_restarted: self.term() > 0,
-            latest_round: 0,
-            round_expiries: VecDeque::new(),
-        });
-        self
+impl Lease {
+    /// The state of a replica that starts in `term`.
+    pub(super) fn new(duration: Span, term: Term) -> Self {
+        Self { duration, has_restarted: term > 0, latest_round: 0, round_expiries: VecDeque::new() }
     }
+}
 
+impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Drops expired rounds; called before each step. After a restart, the replica assumes that it has just granted a lease, because it has forgotten
     /// when it last heard from a leader.
     pub(super) fn expire_lease(&mut self, now: Instant) {
@@ -81,12 +62,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         })
     }
 
-    /// True for a vote request that arrives while a leader may hold a lease, or is alive and [protected](Self::with_ignored_candidates). The replica neither votes nor adopts the candidate's
+    /// True for a vote request that arrives while a leader may hold a lease, or is alive and [protected](super::Parameters::ignore_candidates). The replica neither votes nor adopts the candidate's
     /// term (dissertation, section 4.2.3).
     pub(super) fn is_blocked_by_lease(&self, now: Instant, input: &Input<C, S, R>) -> bool {
         let is_vote_request =
             matches!(input, Input::Received { message: RaftMessage::RequestVote { .. }, .. });
-        let is_protected = self.ignores_candidates && self.volatile.leader.is_some();
+        let is_protected = self.parameters.ignore_candidates && self.volatile.leader.is_some();
         (self.lease.is_some() || is_protected) && is_vote_request && self.has_live_leader(now)
     }
 }

@@ -29,9 +29,9 @@
 //! durable records, from which [`Raft::recover`] restarts. Messages may be lost, duplicated and reordered.
 //!
 //! Membership changes run one at a time ([`Input::Members`]), and snapshots replace old entries ([`Snapshot`]).
-//! [`Raft::with_lease`] saves the round trip of a read, at the price of an assumption about clocks.
-//! [`Raft::transfer_leadership`] saves the election timeout of a planned shutdown. [`Raft::with_sticky_followers`],
-//! [`Raft::with_commit_announcements`], [`Raft::with_ignored_candidates`] and [`Forwarder`] give the behaviour of hashicorp/raft and of etcd.
+//! [`Parameters::lease`] saves the round trip of a read, at the price of an assumption about clocks.
+//! [`Raft::transfer_leadership`] saves the election timeout of a planned shutdown. [`Parameters::sticky_followers`],
+//! [`Parameters::announce_commits`], [`Parameters::ignore_candidates`] and [`Forwarder`] give the behaviour of hashicorp/raft and of etcd.
 //!
 //! Sources: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm", and Ongaro 2014, "Consensus: bridging theory and
 //! practice" (the dissertation). Section numbers refer to the paper unless the dissertation is named.
@@ -140,9 +140,6 @@ pub struct Raft<C, S: StateMachine<C>, R> {
     leader_state: LeaderState<S::Query, R>,
     /// The lease state; `None` unless lease reads are enabled.
     lease: Option<Lease>,
-    is_sticky: bool,
-    announces_commits: bool,
-    ignores_candidates: bool,
     /// Cached recovery state; `None` until the replica restarts in place.
     recovery_checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
@@ -161,6 +158,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             me,
             initial_configuration: Configuration::of(initial),
             parameters,
+            lease: parameters.lease.map(|duration| Lease::new(duration, durable.term)),
             durability: DurabilityTracker::synced_up_to(durable.log.last().index),
             durable,
             volatile: VolatileState {
@@ -174,10 +172,6 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             },
             applied_state: Sessions::default(),
             leader_state: LeaderState::default(),
-            lease: None,
-            is_sticky: false,
-            announces_commits: false,
-            ignores_candidates: false,
             recovery_checkpoint: None,
         };
         if let Some(snapshot) = raft.durable.snapshot.clone() {

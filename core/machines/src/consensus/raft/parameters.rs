@@ -22,7 +22,7 @@ pub enum ReadMode {
     ///
     /// The round starts after the read arrives, so a majority's replies prove that no newer leader existed at its arrival. The committed
     /// entry of this term ensures that the leader's commit index is current. Reads that arrive during a round share the next one, and a
-    /// leader that holds a [lease](super::Raft::with_lease) skips the round.
+    /// leader that holds a [lease](Parameters::lease) skips the round.
     #[default]
     ReadIndex,
     /// Any replica reads its local state, which may be stale.
@@ -84,6 +84,32 @@ pub struct Parameters {
     /// The interval grows to the state machine's size if that is larger, so that snapshots cost no more than the log. Default: `None`, which
     /// disables compaction.
     pub snapshot_after: Option<u32>,
+    /// The duration of the leader lease, which enables lease reads in the modes [`ReadMode::ReadIndex`] and [`ReadMode::Causal`]. Default: `None`.
+    ///
+    /// ```text
+    /// leader     round r starts     a majority has replied         lease ends
+    ///            |------------------|==== local reads =============|
+    /// follower         |---- ignores RequestVote for `election_min` ----|
+    ///                  receives round r
+    /// ```
+    ///
+    /// The lease counts from the start of the round, before any follower received it. Every election needs a vote from the majority that
+    /// replied, so the lease is safe if it ends before their `election_min` does. Each replica measures on its own clock: the lease must
+    /// be at most `election_min` divided by the ratio of the fastest clock's rate to the slowest. Without a lease, reads use `ReadIndex`.
+    ///
+    /// Reads stay linearizable if no clock runs more than `election_min / lease` times as fast as the leader's clock.
+    pub lease: Option<Span>,
+    /// Makes a replica refuse votes until it has noticed the loss of its leader itself, as in hashicorp/raft.
+    ///
+    /// Heartbeats do not reset the election timer. Whenever it expires, the follower checks whether the leader has been silent for
+    /// `election_min`. A failover thus waits for a majority to notice, and usually for a second election. Default: no.
+    pub sticky_followers: bool,
+    /// Makes a leader send each new commit index at once instead of with its next message, as in etcd. Default: no.
+    pub announce_commits: bool,
+    /// Makes a replica ignore vote requests while its leader is alive, as etcd does with check-quorum (dissertation, section 4.2.3).
+    ///
+    /// A member that has lost only its link to the leader then cannot depose that leader. Default: no.
+    pub ignore_candidates: bool,
 }
 
 impl Default for Parameters {
@@ -102,6 +128,10 @@ impl Default for Parameters {
             own_entry_first: true,
             learners: true,
             snapshot_after: None,
+            lease: None,
+            sticky_followers: false,
+            announce_commits: false,
+            ignore_candidates: false,
         }
     }
 }

@@ -54,7 +54,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             return;
         }
         self.volatile.heard_at = None;
-        if self.is_sticky {
+        if self.parameters.sticky_followers {
             self.volatile.leader = None;
         }
         if is_successor && self.may_campaign() {

@@ -34,8 +34,6 @@ pub struct Replica<T> {
     pub(super) follower_reads: FollowerReads<T>,
     /// The last log index that this replica may apply as a follower.
     pub(super) apply_limit: u64,
-    /// The minimum number of replicas that store a write before it is acknowledged.
-    pub(super) min_in_sync: u32,
     /// True from a start after a disk loss until the monitor's first ping.
     has_lost_disk: bool,
     /// True from a start after a disk loss until a leader's entries match the log.
@@ -93,7 +91,6 @@ impl<T: Clone> Replica<T> {
             match_index: 0,
             follower_reads: FollowerReads::default(),
             apply_limit: u64::MAX,
-            min_in_sync: 1,
             has_lost_disk: false,
             needs_whole_log: false,
             forgotten_term: None,

@@ -414,8 +414,9 @@ impl<T: Clone> Replica<T> {
         let version_bound =
             self.settings.versions.and_then(|max_lag| leader_state.version_bound_index(max_lag));
         let commit_limits = replicated_index.into_iter().chain(version_bound);
-        if self.min_in_sync > 1 {
-            local_index = local_index.min(leader_state.index_stored_by(self.min_in_sync - 1));
+        if self.settings.min_in_sync > 1 {
+            local_index =
+                local_index.min(leader_state.index_stored_by(self.settings.min_in_sync - 1));
         }
         let old_confirmed = leader_state.commit_index;
         leader_state.commit_index = old_confirmed.max(commit_limits.fold(local_index, u64::min));

@@ -83,6 +83,8 @@ pub struct LeaderFollowerSettings {
     pub replicas: u32,
     /// Which replicas must persist a write before it is acknowledged. Default: only the leader (asynchronous replication).
     pub acknowledge: AckMode,
+    /// Makes writes wait until this many replicas have stored them, including the leader, even if followers are unreachable. Default: 1.
+    pub min_in_sync: u32,
     /// Added replication lag: how long the leader holds an entry before sending it to the followers. Default: zero.
     pub lag: Span,
     /// The consistency of follower reads. Default: only the leader serves reads.
@@ -107,6 +109,7 @@ impl Default for LeaderFollowerSettings {
         Self {
             replicas: 3,
             acknowledge: AckMode::Async,
+            min_in_sync: 1,
             lag: Span::ZERO,
             reads: Reads::Leader,
             wait: Span::ZERO,
@@ -373,15 +376,6 @@ impl<T: Clone> LeaderFollower<T> {
                 Self::Monitor(_),
                 Input::Timer(Timer::Repeat | Timer::Release | Timer::Refer) | Input::Synced { .. },
             ) => {}
-        }
-    }
-
-    /// Makes writes wait until this many replicas have stored them, including the leader, even if followers are unreachable.
-    /// The default is 1. Set it on every process.
-    pub fn set_min_in_sync(&mut self, replicas: u32) {
-        match self {
-            Self::Replica(replica) => replica.min_in_sync = replicas,
-            Self::Monitor(monitor) => monitor.min_in_sync = replicas,
         }
     }
 

@@ -21,8 +21,6 @@ pub struct Monitor {
     leader: u32,
     /// Durable: the in-sync replicas, as a bit mask; 0 unless replication is synchronous.
     in_sync: u32,
-    /// The minimum size of the in-sync set.
-    pub(super) min_in_sync: u32,
     /// The last response of each replica.
     last_responses: Vec<LastResponse>,
 }
@@ -78,7 +76,6 @@ impl Monitor {
                 Some(Record::Appended(entry)) => entry.value,
                 Some(Record::Appointed { .. } | Record::Truncated(_)) | None => 0,
             },
-            min_in_sync: 1,
             last_responses: Vec::new(),
         }
     }
@@ -134,7 +131,8 @@ impl Monitor {
             0
         } else if is_first_term {
             live_mask
-        } else if live_mask & leader_bit != 0 && remaining.count_ones() >= self.min_in_sync {
+        } else if live_mask & leader_bit != 0 && remaining.count_ones() >= self.settings.min_in_sync
+        {
             remaining
         } else {
             in_sync

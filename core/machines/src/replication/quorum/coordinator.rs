@@ -16,13 +16,13 @@ use netsplit_base::time::Instant;
 use super::phase::Phase;
 use super::spare_assignments::{Reachability, SpareAssignments};
 use super::{
-    Output, Quorum, QuorumMessage, QuorumReply, QuorumSettings, QuorumVariants, Ring, Round, Timer,
+    Output, QuorumMessage, QuorumReply, QuorumSettings, QuorumVariants, Ring, Round, Timer,
     Version, Versioned,
 };
 
 /// An operation in progress.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct PendingOperation<T> {
+pub(super) struct PendingOperation<T> {
     request: T,
     coordinator: u32,
     key: u32,
@@ -207,24 +207,13 @@ pub(super) struct MissedWrite {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Coordinator<T> {
     settings: QuorumSettings,
-    pub(super) variants: QuorumVariants,
     version_generator: VersionGenerator,
     reachability: Reachability,
     /// The operation ID (round) that the next operation will get.
     next_round: Round,
-    operations: SortedMap<Round, PendingOperation<T>>,
+    pub(super) operations: SortedMap<Round, PendingOperation<T>>,
     /// Breaks the ties of read routing. Without it, the operation ID does.
-    routing_key: Option<RandomKey>,
-}
-
-/// True while this process coordinates the operation.
-pub fn is_coordinating<T>(quorum: &Quorum<T>, round: Round) -> bool {
-    quorum.coordinator.operations.contains_key(&round)
-}
-
-/// Makes the next routed read choose among equally near replicas by `key`.
-pub fn seed_read_routing<T>(quorum: &mut Quorum<T>, key: RandomKey) {
-    quorum.coordinator.routing_key = Some(key);
+    pub(super) routing_key: Option<RandomKey>,
 }
 
 /// Generates increasing versions for this coordinator's writes.
@@ -248,7 +237,6 @@ impl<T: Clone> Coordinator<T> {
         let number = 0;
         Self {
             settings,
-            variants: QuorumVariants::default(),
             version_generator: VersionGenerator { coordinator_id: me, last_timestamp: 0 },
             reachability: Reachability::default(),
             next_round: Round { incarnation, number },
@@ -267,7 +255,7 @@ impl<T: Clone> Coordinator<T> {
 
     /// Marks a process as reachable.
     pub(super) fn mark_reachable(&mut self, now: Instant, process: u32) {
-        let QuorumVariants { read_routing, fail_fast_after, .. } = self.variants;
+        let QuorumVariants { read_routing, fail_fast_after, .. } = self.settings.variants;
         if self.settings.spares > 0 || read_routing.is_some() || fail_fast_after.is_some() {
             self.reachability.mark_reachable(now, process);
         }
@@ -322,7 +310,7 @@ impl<T: Clone> Coordinator<T> {
         operation: &PendingOperation<T>,
         out: &mut Vec<Output<T>>,
     ) -> bool {
-        let Some(down_after) = self.variants.fail_fast_after else {
+        let Some(down_after) = self.settings.variants.fail_fast_after else {
             return false;
         };
         let key = operation.key;
@@ -334,7 +322,7 @@ impl<T: Clone> Coordinator<T> {
         let answered = operation.count_towards_quorum(up.iter());
         if answered >= needed {
             // A routed read awaits only the replicas that it goes to.
-            if !is_read || self.variants.read_routing.is_none() {
+            if !is_read || self.settings.variants.read_routing.is_none() {
                 for replica in &up {
                     self.reachability.await_response(now, *replica);
                 }
@@ -358,7 +346,7 @@ impl<T: Clone> Coordinator<T> {
     ) {
         let key = operation.key;
         let me = operation.coordinator;
-        if let Some(routing) = self.variants.read_routing {
+        if let Some(routing) = self.settings.variants.read_routing {
             let is_up =
                 |replica: &u32| !self.reachability.is_overdue(now, *replica, routing.down_after);
             let mut live_replicas: Vec<_> = operation.ring.replicas_of(key).filter(is_up).collect();
@@ -453,7 +441,9 @@ impl<T: Clone> Coordinator<T> {
         let answer = answer.filter(|_| operation.has_write_quorum());
         if let Some(answer) = answer {
             operation.reply(answer, out);
-            let Some(copy) = operation.version_to_hand_off(self.variants.coordinator_hints) else {
+            let Some(copy) =
+                operation.version_to_hand_off(self.settings.variants.coordinator_hints)
+            else {
                 return self.finish_operation(round, out);
             };
             operation.phase = Phase::Spreading(copy);
@@ -489,7 +479,7 @@ impl<T: Clone> Coordinator<T> {
         let (Phase::Writing(copy) | Phase::Spreading(copy)) = operation.phase else {
             return None;
         };
-        self.variants.coordinator_hints.then(|| MissedWrite {
+        self.settings.variants.coordinator_hints.then(|| MissedWrite {
             key: operation.key,
             versioned_value: copy,
             replicas: operation.pending_replicas(),
@@ -525,7 +515,7 @@ impl<T: Clone> Coordinator<T> {
         if operation.phase.version_to_write().is_some() != is_write_phase {
             return;
         }
-        if self.variants.read_routing.is_some() {
+        if self.settings.variants.read_routing.is_some() {
             if operation.phase != Phase::Repairing {
                 operation.read_more_replicas(1, round, out);
             }
@@ -560,7 +550,7 @@ impl<T: Clone> Coordinator<T> {
             session_timestamp: seen,
             phase,
             settings: self.settings,
-            ring: self.variants.ring(&self.settings),
+            ring: self.settings.ring(),
             uncontacted_replicas: Vec::new(),
             reported_versions: SortedMap::new(),
             up_to_date_replicas: SortedSet::new(),

@@ -55,7 +55,7 @@
 //! bounded staleness", section 3 (what W + R <= N gives); Terry et al. 2013, "Consistency-based service level agreements for cloud
 //! storage", section 4.4 (the timestamp that a read must reach in a session).
 
-pub(crate) mod coordinator;
+mod coordinator;
 mod copies;
 mod hints;
 mod merkle;
@@ -73,6 +73,7 @@ mod wars;
 
 pub use overlap::{miss_probability, within_versions};
 
+use netsplit_base::random::RandomKey;
 use netsplit_base::time::{Instant, Span};
 
 use coordinator::Coordinator;
@@ -120,6 +121,15 @@ pub struct QuorumSettings {
     pub anti_entropy: Option<Span>,
     /// The region of each process. Only replicas in the coordinator's region count towards read and write quorums. Default: a single region.
     pub regions: Regions,
+    /// The variants of a strict quorum. They must be the same on all processes, and cannot be reconfigured. Default: none.
+    pub variants: QuorumVariants,
+}
+
+impl QuorumSettings {
+    /// The hash ring that assigns keys to replicas.
+    pub fn ring(&self) -> Ring {
+        Ring::new(self.variants.nodes.unwrap_or(0), self.replicas)
+    }
 }
 
 impl Default for QuorumSettings {
@@ -139,6 +149,7 @@ impl Default for QuorumSettings {
             handoff: Some(Span::from_millis(1_000)),
             anti_entropy: None,
             regions: Regions::default(),
+            variants: QuorumVariants::default(),
         }
     }
 }
@@ -223,33 +234,25 @@ pub struct Quorum<T> {
 
 impl<T: Clone> Quorum<T> {
     /// Starts process `me` from its persisted records. `incarnation` is the number of earlier starts, which the driver counts.
+    ///
+    /// # Panics
+    /// If a variant is enabled in a store with spares.
     pub fn recover(settings: QuorumSettings, me: u32, incarnation: u32, log: &[Record]) -> Self {
+        assert!(
+            settings.spares == 0 || settings.variants == QuorumVariants::default(),
+            "quorum variants need a strict quorum"
+        );
+        let mut hints = Hints::recover(incarnation, log);
+        if settings.variants.coordinator_hints {
+            hints.use_separate_rounds();
+        }
         Self {
             settings,
             process_id: me,
             coordinator: Coordinator::new(settings, me, incarnation),
             replica: Replica::recover(&settings, log),
-            hints: Hints::recover(incarnation, log),
+            hints,
         }
-    }
-
-    /// Enables variants, which must be the same on all processes. Call it right after [`Quorum::recover`]. On a ring, the indices
-    /// `0..nodes` store the data.
-    ///
-    /// # Panics
-    /// If a variant is enabled in a store with spares.
-    #[must_use]
-    pub fn with_variants(mut self, variants: QuorumVariants) -> Self {
-        assert!(
-            self.settings.spares == 0 || variants == QuorumVariants::default(),
-            "quorum variants need a strict quorum"
-        );
-        self.coordinator.variants = variants;
-        self.replica.join_ring(variants.ring(&self.settings));
-        if variants.coordinator_hints {
-            self.hints.use_separate_rounds();
-        }
-        self
     }
 
     /// Starts the anti-entropy and hinted handoff timers, if enabled.
@@ -265,14 +268,14 @@ impl<T: Clone> Quorum<T> {
 
     /// The number of processes that store data.
     fn node_count(&self) -> u32 {
-        self.coordinator.variants.ring(&self.settings).nodes()
+        self.settings.ring().nodes()
     }
 
     /// The interval of a background task, if this process runs it.
     fn task_interval(&self, timer: Timer) -> Option<Span> {
         let is_replica = self.process_id < self.node_count();
         let has_hints =
-            self.coordinator.variants.coordinator_hints || !is_replica && self.settings.spares > 0;
+            self.settings.variants.coordinator_hints || !is_replica && self.settings.spares > 0;
         match timer {
             Timer::Compare => self.settings.anti_entropy.filter(|_| is_replica),
             Timer::HandOver => self.settings.handoff.filter(|_| has_hints),
@@ -300,7 +303,7 @@ impl<T: Clone> Quorum<T> {
                 self.hints.note_synced(records);
             }
         }
-        if self.coordinator.variants.coordinator_hints {
+        if self.settings.variants.coordinator_hints {
             self.replica.count_hint_records(&out[first_new_output..]);
         }
     }
@@ -361,7 +364,17 @@ impl<T: Clone> Quorum<T> {
 
     /// Replaces the settings for operations that this process coordinates. Operations in flight keep their quorum sizes.
     pub fn configure(&mut self, settings: QuorumSettings) {
-        self.coordinator.configure(settings);
+        self.coordinator.configure(QuorumSettings { variants: self.settings.variants, ..settings });
+    }
+
+    /// True while this process coordinates the operation.
+    pub fn is_coordinating(&self, round: Round) -> bool {
+        self.coordinator.operations.contains_key(&round)
+    }
+
+    /// Makes the next routed read choose among equally near replicas by `key`.
+    pub fn seed_read_routing(&mut self, key: RandomKey) {
+        self.coordinator.routing_key = Some(key);
     }
 
     /// The locally stored value and version of a key.

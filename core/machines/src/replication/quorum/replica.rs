@@ -18,10 +18,12 @@ pub(super) struct Replica {
 
 impl Replica {
     pub(super) fn recover(settings: &QuorumSettings, log: &[Record]) -> Self {
+        let ring = settings.ring();
+        let tree_count = if ring.is_sharded() { ring.nodes() as usize } else { 1 };
         let mut replica = Self {
             versions: VersionStore::default(),
-            ring: Ring::new(settings.replicas, settings.replicas),
-            trees: Vec::from_iter(settings.anti_entropy.map(|_| MerkleTree::default())),
+            ring,
+            trees: vec![MerkleTree::default(); settings.anti_entropy.map_or(0, |_| tree_count)],
             anti_entropy_rounds: 0,
         };
         for record in log {
@@ -30,17 +32,6 @@ impl Replica {
             }
         }
         replica
-    }
-
-    /// Places a recovered replica on a ring.
-    pub(super) fn join_ring(&mut self, ring: Ring) {
-        self.ring = ring;
-        if ring.is_sharded() && !self.trees.is_empty() {
-            self.trees = vec![MerkleTree::default(); ring.nodes() as usize];
-            for (key, copy) in std::mem::take(&mut self.versions).iter() {
-                self.store_if_newer(key, copy);
-            }
-        }
     }
 
     /// Counts the hint records in `outputs`, because hints share this replica's write-ahead log and so advance its record numbers.

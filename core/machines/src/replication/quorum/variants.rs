@@ -4,13 +4,12 @@ use netsplit_base::random::mix64;
 use netsplit_base::sort;
 use netsplit_base::time::Span;
 
-use super::{QuorumSettings, Regions, Ring};
+use super::Regions;
 
-/// Variants of a strict quorum, for [`Quorum::with_variants`](super::Quorum::with_variants). None of them weakens W + R > N.
+/// Variants of a strict quorum. None of them weakens W + R > N.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-#[non_exhaustive]
 pub struct QuorumVariants {
-    /// The number of nodes on the [`Ring`]. Default: `None`, for one node per replica.
+    /// The number of nodes on the [`Ring`](super::Ring), which have the indices `0..nodes`. Default: `None`, for one node per replica.
     pub nodes: Option<u32>,
     /// Sends a read to only R replicas. Default: `None`, which sends it to all.
     pub read_routing: Option<ReadRouting>,
@@ -22,16 +21,8 @@ pub struct QuorumVariants {
     pub fail_fast_after: Option<Span>,
 }
 
-impl QuorumVariants {
-    /// The placement of a store's keys.
-    pub fn ring(&self, settings: &QuorumSettings) -> Ring {
-        Ring::new(self.nodes.unwrap_or(0), settings.replicas)
-    }
-}
-
 /// How a coordinator picks the R replicas of a read: itself, then its region, then the others.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
 pub struct ReadRouting {
     /// How long a replica may leave requests unanswered before it is marked down. It then receives each read in addition to R
     /// others, so its first response clears the mark.

@@ -3,7 +3,7 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::machine;
 
-use super::undo::{StepState, UndoPolicy};
+use super::undo::StepState;
 use super::{
     CommandReply, IdempotencyKey, SagaCommand, SagaOutcome, SagaReply, SagaSettings, Step,
 };
@@ -166,7 +166,6 @@ struct Saga<C, T> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Orchestrator<C, T> {
     settings: SagaSettings,
-    undo: UndoPolicy,
     sagas: SortedMap<u64, Saga<C, T>>,
 }
 
@@ -174,7 +173,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
     /// Starts the orchestrator from its log, and outputs the commands that resume unfinished sagas.
     pub fn recover(settings: SagaSettings, log: &[Record<C>], out: &mut Vec<Output<C, T>>) -> Self {
         let sagas = SortedMap::new();
-        let mut orchestrator = Self { settings, undo: UndoPolicy::default(), sagas };
+        let mut orchestrator = Self { settings, sagas };
         for record in log {
             orchestrator.replay(record);
         }
@@ -198,7 +197,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
             Input::Overdue(id) => {
                 if let Some(saga) = self.sagas.get_mut(&id) {
                     saga.must_abort = true;
-                    saga.end_actions(id, (self.settings, self.undo), out);
+                    saga.end_actions(id, self.settings, out);
                 }
             }
         }
@@ -210,13 +209,8 @@ impl<C: Clone, T> Orchestrator<C, T> {
             && saga.awaits(CommandReply::Acted(key))
         {
             saga.set_state(key.step, StepState::Unknown);
-            saga.end_actions(key.saga, (self.settings, self.undo), out);
+            saga.end_actions(key.saga, self.settings, out);
         }
-    }
-
-    /// Replaces the policy for sagas that abort from now on. [`Self::recover`] starts with the default.
-    pub fn set_undo_policy(&mut self, policy: UndoPolicy) {
-        self.undo = policy;
     }
 
     /// The ID and current phase of every known saga, in ID order.
@@ -298,7 +292,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
             }
         }
         if was_acting {
-            saga.end_actions(id, (self.settings, self.undo), out);
+            saga.end_actions(id, self.settings, out);
             // A rejection must survive a crash while the saga waits for the other steps.
             if matches!((report, saga.phase), (CommandReply::Refused(_), Phase::Acting { .. })) {
                 out.push(Output::Persist(Record::Compensated { saga: id, step }));
@@ -318,7 +312,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
                 for step in saga.outstanding_steps().collect::<Vec<_>>() {
                     saga.set_state(step, StepState::Unknown);
                 }
-                saga.end_actions(id, (self.settings, self.undo), out);
+                saga.end_actions(id, self.settings, out);
             }
             Phase::Compensating { .. } if self.settings.gives_up_after(saga.attempt) => {
                 saga.abandon(id, out);
@@ -404,13 +398,8 @@ impl<C: Clone, T> Saga<C, T> {
     }
 
     /// Goes on to the next steps or aborts, unless the saga must wait for an action.
-    fn end_actions(
-        &mut self,
-        id: u64,
-        (settings, undo): (SagaSettings, UndoPolicy),
-        out: &mut Vec<Output<C, T>>,
-    ) {
-        let must_wait = !self.must_abort || undo.waits_for_steps;
+    fn end_actions(&mut self, id: u64, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
+        let must_wait = !self.must_abort || settings.undo.waits_for_steps;
         if !matches!(self.phase, Phase::Acting { .. })
             || must_wait && self.outstanding_steps().next().is_some()
         {
@@ -421,11 +410,12 @@ impl<C: Clone, T> Saga<C, T> {
             let record = Record::Done { saga: id, step: steps.end - 1 };
             return self.log_and_proceed(record, settings, out);
         }
-        let last_undone = steps.clone().rfind(|step| undo.compensates(self.state_of(*step)));
+        let last_undone =
+            steps.clone().rfind(|step| settings.undo.compensates(self.state_of(*step)));
         let left = last_undone.map_or(steps.start, |step| step + 1);
         for step in steps.start..left {
             let mut state = self.state_of(step);
-            if !undo.compensates(state) {
+            if !settings.undo.compensates(state) {
                 state = StepState::Rejected;
                 out.push(Output::Persist(Record::Compensated { saga: id, step }));
             }

@@ -2,7 +2,9 @@
 
 use netsplit_base::time::Span;
 
-/// The timeouts and retry limits of a saga [`Orchestrator`](super::Orchestrator).
+use super::UndoPolicy;
+
+/// The timeouts, retry limits and undo policy of a saga [`Orchestrator`](super::Orchestrator).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SagaSettings {
     /// Timeout of the first attempt. It doubles with each retry, and up to 50% jitter is added. Default: 1 s.
@@ -14,6 +16,8 @@ pub struct SagaSettings {
     /// Maximum number of attempts of a compensation before the orchestrator gives up, leaving the saga partly applied. Default: `None`, for no
     /// limit.
     pub compensations: Option<u32>,
+    /// Which steps of an aborted saga are compensated, and when.
+    pub undo: UndoPolicy,
 }
 
 impl Default for SagaSettings {
@@ -23,6 +27,7 @@ impl Default for SagaSettings {
             longest: Span::from_millis(30_000),
             attempts: 5,
             compensations: None,
+            undo: UndoPolicy::default(),
         }
     }
 }

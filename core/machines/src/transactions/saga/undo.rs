@@ -19,7 +19,6 @@ pub(super) enum StepState {
 /// | done | yes |
 /// | unknown, or still running | if `compensates_unknown` |
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
 pub struct UndoPolicy {
     /// Delays compensation until no step is running. Default: no.
     pub waits_for_steps: bool,

@@ -7,9 +7,10 @@ use netsplit_base::params::counted;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{EvaluationContext, RunSnapshot};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
-use netsplit_machines::consensus::{multi_paxos, raft};
+use netsplit_machines::consensus::multi_paxos;
 
 use super::elections::{Election, Elections};
 use super::stale_reads::StaleReads;
@@ -68,8 +69,8 @@ impl LeadershipHistory {
         let processes = plan.shape.topology.nodes[node].processes();
         let settings = &plan.settings[0].nodes[node];
         let paxos = settings.machine_as::<multi_paxos::Parameters>();
-        let raft = settings.machine_as::<raft::Parameters>();
-        let max_timeout = raft.map(|raft| raft.election_max);
+        let raft = settings.machine_as::<RaftSettings>();
+        let max_timeout = raft.map(|raft| raft.parameters.election_max);
         let per_round = paxos.map_or(1, |paxos| paxos.replicas);
         let snapshots = recording.observations.iter().filter_map(|seen| match seen.what {
             Observed::Installed { index, .. } if processes.contains(&seen.process) => {

@@ -18,9 +18,10 @@ use netsplit_base::time::Instant;
 use netsplit_engine::internal::message_name;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{MessageKind, Status};
-use netsplit_machines::consensus::{multi_paxos, paxos, raft};
+use netsplit_machines::consensus::{multi_paxos, paxos};
 use serde::{Deserialize, Serialize};
 
 use super::{Body, FigureFamily, Source, Subject};
@@ -185,7 +186,7 @@ impl Consensus {
 fn subjects(plan: &Plan) -> Vec<Subject> {
     Subject::of_nodes(plan, &|node| {
         let settings = &plan.settings[0].nodes[node as usize];
-        (settings.machine_as::<raft::Parameters>().map(|_| "Raft"))
+        (settings.machine_as::<RaftSettings>().map(|_| "Raft"))
             .or(settings.machine_as::<paxos::Parameters>().map(|_| "Paxos"))
             .or(settings.machine_as::<multi_paxos::Parameters>().map(|_| "Multi-Paxos"))
     })

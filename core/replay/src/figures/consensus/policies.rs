@@ -2,10 +2,10 @@
 
 use netsplit_base::params::counted;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::RaftOptions;
 use netsplit_engine::kernel::Effect;
+use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::vocabulary::{MessageKind, ReplicaRole};
-use netsplit_machines::consensus::raft::{Parameters, ReadMode};
+use netsplit_machines::consensus::raft::ReadMode;
 
 use super::leaders::StoreView;
 use crate::figures::cursor::Cursor;
@@ -22,8 +22,7 @@ pub(super) fn tag_leaders(view: &StoreView<'_>, cursor: &Cursor<'_>, drawing: &m
     let first = view.store.processes.start;
     let node = usize::from(cursor.plan.shape.processes[first as usize].node);
     let settings = &cursor.plan.settings[0].nodes[node];
-    let Some(raft) = settings.machine_as::<Parameters>() else { return };
-    let lease = settings.machine.as_deref().and_then(|machine| RaftOptions::of(machine)?.lease);
+    let Some(RaftSettings { parameters: raft, .. }) = settings.machine_as() else { return };
     let lag =
         |replica| view.store.logs.missing_entries(cursor.recording, replica as usize, cursor.at);
     let limits_catch_up = raft.max_batch < USUAL_BATCH
@@ -31,7 +30,7 @@ pub(super) fn tag_leaders(view: &StoreView<'_>, cursor: &Cursor<'_>, drawing: &m
     let leaders = view.role_mask(ReplicaRole::Leader);
     for leader in view.replicas().filter(|replica| leaders >> replica & 1 == 1) {
         let texts = [
-            lease.map(|lease| lease_text(view, cursor, leader, lease)),
+            raft.lease.map(|lease| lease_text(view, cursor, leader, lease)),
             (raft.read_mode == ReadMode::LeaderLocal).then(|| "local reads".to_owned()),
             limits_catch_up.then(|| format!("{} per batch", counted(raft.max_batch, "entry"))),
         ];

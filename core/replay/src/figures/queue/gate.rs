@@ -163,7 +163,7 @@ impl GateHistory {
             let callers = caller.processes().filter(exists).count().max(1) as u32;
             let size = pool.pool.size.saturating_mul(pools_per_caller * callers);
             return Some(pool_gate(moment, settings, index, used, size));
-        } else if let (AdmissionPolicy::Bulkhead, Some(ResolvedBulkhead(bulkhead))) =
+        } else if let (AdmissionPolicy::Bulkhead, Some(ResolvedBulkhead { total: bulkhead, .. })) =
             (policy, policies.gate_as())
         {
             let used = in_flight(process);

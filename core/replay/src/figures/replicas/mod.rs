@@ -13,6 +13,7 @@ mod timestamps;
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
+use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
@@ -106,7 +107,7 @@ pub struct Log {
 }
 
 /// The settings of a node at an instant, if they are of this type.
-pub(super) fn settings_at<M: 'static>(plan: &Plan, node: u32, at: Instant) -> Option<&M> {
+pub(super) fn settings_at<M: MachineSettings>(plan: &Plan, node: u32, at: Instant) -> Option<&M> {
     super::queue::attempts::settings_at(plan, at).nodes[node as usize].machine_as()
 }
 

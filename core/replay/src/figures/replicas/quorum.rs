@@ -8,7 +8,6 @@ use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -82,7 +81,7 @@ fn delivery_time(transit: Option<Transit>) -> Option<Instant> {
 
 #[derive(Debug)]
 pub(super) struct QuorumSource {
-    quorums: QuorumStore,
+    quorums: QuorumSettings,
     pub store: StoreReplicas,
     pub versions: VersionNumbers,
     /// Timestamps ascend for each key and replica.
@@ -98,11 +97,11 @@ pub(super) struct QuorumSource {
 
 impl QuorumSource {
     pub(super) fn new(plan: &Plan, recording: &Recording, store: StoreReplicas) -> Self {
-        let quorums = QuorumStore::of(plan, store.node as usize).unwrap_or_default();
+        let quorums = plan.quorum_store(store.node as usize).copied().unwrap_or_default();
         let mut stored = Vec::new();
         for seen in store.observations(recording) {
             if let Some((key, (timestamp, coordinator, value))) = stored_version(seen)
-                && quorums.is_readable(&seen.what)
+                && seen.what.is_readable(&quorums)
             {
                 stored.push(StoredVersion {
                     key,

@@ -170,8 +170,8 @@ impl CardBuilder<'_> {
         let threads = settings.nodes[bulkheads.node].pool.slots.unwrap_or(u32::MAX);
         for (index, (callee, style)) in bulkheads.callees.iter().zip(CALLEE_STYLES).enumerate() {
             let bulkhead = settings.routes[usize::from(callee.route)].gate_as::<ResolvedBulkhead>();
-            let Some(ResolvedBulkhead(limits)) =
-                bulkhead.filter(|bulkhead| bulkhead.0.permits < threads)
+            let Some(ResolvedBulkhead { total: limits, .. }) =
+                bulkhead.filter(|bulkhead| bulkhead.total.permits < threads)
             else {
                 continue;
             };

@@ -3,7 +3,7 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{QuorumStore, settings_at};
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::{Derived, EvaluationContext, Loss};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
@@ -108,7 +108,7 @@ pub(in crate::evaluation) struct QuorumVersions {
 impl Derived for QuorumVersions {
     fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut versions = Self::default();
-        for (node, _) in QuorumStore::all(facts.plan) {
+        for (node, _) in facts.plan.quorum_stores() {
             let store = usize::from(facts.plan.shape.processes[node.first as usize].node);
             for observation in facts.observations_of(node) {
                 let (Observed::Stored { key, value, timestamp, .. }

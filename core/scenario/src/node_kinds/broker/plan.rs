@@ -1,6 +1,5 @@
 //! Validates and plans a broker.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path, is_name, join_names, shorten, unknown};
@@ -415,9 +414,5 @@ impl MachineSettings for Settings {
 
     fn changes_data(&self, write: &Request) -> bool {
         write.verb == Verb::Event
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

@@ -400,7 +400,7 @@ impl Protocol for LogProcess {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        let settings = settings.as_any().downcast_ref::<Settings>();
+        let settings = settings.downcast::<Settings>();
         if let Some(settings) = settings.and_then(|broker| broker.replication) {
             self.settings = settings;
             self.machine.configure(settings);

@@ -280,7 +280,7 @@ impl Driver for CacheDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+        if let Some(settings) = settings.downcast::<Settings>() {
             self.settings = settings.clone();
             self.cache.configure(settings.cache);
         }

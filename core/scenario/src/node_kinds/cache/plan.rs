@@ -1,6 +1,5 @@
 //! Validates and plans a cache.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Money, Path, shorten};
@@ -189,9 +188,5 @@ impl MachineSettings for Settings {
 
     fn changes_data(&self, _: &Request) -> bool {
         false
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

@@ -175,7 +175,7 @@ impl<D: ConfigurableDetector> Driver for ClusterDriver<D> {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref() {
+        if let Some(settings) = settings.downcast() {
             ConfigurableDetector::configure(&mut self.detector, settings);
         }
     }

@@ -1,6 +1,5 @@
 //! Validates and plans a cluster.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
@@ -184,9 +183,5 @@ impl MachineSettings for Settings {
     /// Zero: the driver responds immediately, and detector traffic is independent of requests.
     fn expected_events(&self) -> f64 {
         0.0
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

@@ -1,6 +1,5 @@
 //! The resolved settings of a database.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedSet;
@@ -310,9 +309,5 @@ impl MachineSettings for Settings {
             Storage::Disk | Storage::Memory => None,
             Storage::Replicated(store) => Some(&**store),
         }
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

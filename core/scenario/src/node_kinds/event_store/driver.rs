@@ -321,7 +321,7 @@ impl Driver for EventStoreDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+        if let Some(settings) = settings.downcast::<Settings>() {
             self.code_version +=
                 u32::from(settings.double_apply_ratio != self.settings.double_apply_ratio);
             self.settings = *settings;

@@ -301,7 +301,7 @@ impl Driver for ProjectionDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<ProjectionSettings>() {
+        if let Some(settings) = settings.downcast::<ProjectionSettings>() {
             self.settings = settings.clone();
         }
     }

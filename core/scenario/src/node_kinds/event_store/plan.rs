@@ -1,6 +1,5 @@
 //! Validates and plans event stores and projections.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path, unknown};
@@ -119,10 +118,6 @@ impl MachineSettings for Settings {
     fn expected_events(&self) -> f64 {
         1.0
     }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
 }
 
 impl NodeKind for Projection {
@@ -196,9 +191,5 @@ impl MachineSettings for ProjectionSettings {
     /// Zero, because the driver responds immediately.
     fn expected_events(&self) -> f64 {
         0.0
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

@@ -228,7 +228,7 @@ impl Driver for LedgerDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+        if let Some(settings) = settings.downcast::<Settings>() {
             self.settings = Arc::new(settings.clone());
         }
     }

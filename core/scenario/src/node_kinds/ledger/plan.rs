@@ -1,6 +1,5 @@
 //! Validates and plans a ledger.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
@@ -217,9 +216,5 @@ impl MachineSettings for Settings {
 
     fn repeats(&self) -> bool {
         !self.published_changes.is_empty()
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

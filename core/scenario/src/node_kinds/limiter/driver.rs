@@ -87,7 +87,7 @@ impl Driver for LimiterDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+        if let Some(settings) = settings.downcast::<Settings>() {
             self.settings = *settings;
             for limiter in self.limiters.values_mut() {
                 limiter.configure(settings.limit);

@@ -1,6 +1,5 @@
 //! Validates and plans a rate limit service.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
@@ -81,9 +80,5 @@ impl MachineSettings for Settings {
     /// Zero: the rare timer of a delayed request is ignored.
     fn expected_events(&self) -> f64 {
         0.0
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

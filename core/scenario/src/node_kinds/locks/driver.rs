@@ -350,7 +350,7 @@ impl Driver for LocksDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+        if let Some(settings) = settings.downcast::<Settings>() {
             self.settings = *settings;
         }
     }

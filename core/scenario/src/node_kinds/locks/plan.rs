@@ -1,6 +1,5 @@
 //! Validates and plans a lock service.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::Issues;
@@ -86,9 +85,5 @@ impl MachineSettings for Settings {
 
     fn changes_data(&self, _: &Request) -> bool {
         false
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

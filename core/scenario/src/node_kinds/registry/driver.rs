@@ -139,7 +139,7 @@ impl Driver for RegistryDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+        if let Some(settings) = settings.downcast::<Settings>() {
             self.heartbeat_monitor.configure(Span::ZERO, settings.ttl);
         }
     }

@@ -1,6 +1,5 @@
 //! Validates and plans a service registry.
 
-use std::any::Any;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -82,9 +81,5 @@ impl MachineSettings for Settings {
     /// Zero, because the driver responds immediately.
     fn expected_events(&self) -> f64 {
         0.0
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

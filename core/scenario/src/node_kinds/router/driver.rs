@@ -482,7 +482,7 @@ impl Driver for RouterDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<RouterSettings>() {
+        if let Some(settings) = settings.downcast::<RouterSettings>() {
             self.is_outdated |= self.settings != *settings;
             self.settings = settings.clone();
         }

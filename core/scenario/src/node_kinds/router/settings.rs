@@ -1,7 +1,5 @@
 //! The resolved settings of a router.
 
-use std::any::Any;
-
 use netsplit_base::params::{Bytes, Rate};
 use netsplit_base::random::{Draw, DrawKey, Purpose};
 use netsplit_base::time::Span;
@@ -114,9 +112,5 @@ impl MachineSettings for RouterSettings {
     /// Zero, because a router only forwards requests.
     fn expected_events(&self) -> f64 {
         0.0
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

@@ -6,6 +6,7 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issues, Path, counted, join_names, shorten, unknown};
 use netsplit_engine::driver::replicated_log;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
+use netsplit_engine::protocols::saga::RemoteLog;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::transactions::saga::SagaSettings;
 
@@ -203,10 +204,13 @@ impl NodeKind for Participant {
         let store = store.and_then(|name| resolver.shape.route(resolver.node, name));
         Ok(NodeSettings {
             machine: Some(match (commit_coordinator, store.zip(coordinators.first())) {
-                (None, None) => Arc::new(settings::participant_settings(self)),
-                (None, Some((route, (_, orchestrator)))) => Arc::new(
-                    settings::participant_settings(self).with_store(route, orchestrator.timeout),
-                ),
+                (None, store) => {
+                    let remote_log = store.map(|(route, (_, orchestrator))| RemoteLog {
+                        route,
+                        retry_delay: orchestrator.timeout,
+                    });
+                    Arc::new(settings::participant_settings(self, remote_log))
+                }
                 (Some((_, coordinator)), _) => Arc::new(two_phase::ParticipantSettings::new(
                     resolver,
                     self,

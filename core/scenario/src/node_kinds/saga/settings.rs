@@ -1,7 +1,8 @@
 //! Resolves the parameters of saga orchestrators and participants to their settings.
 
-use netsplit_engine::internal::SagaWithUndoPolicy;
-use netsplit_engine::protocols::saga::{OrchestratorSettings, ParticipantSettings, SagaStepPlan};
+use netsplit_engine::protocols::saga::{
+    OrchestratorSettings, ParticipantSettings, RemoteLog, SagaStepPlan,
+};
 use netsplit_machines::transactions::saga;
 
 use super::params::{Orchestrator, Participant, SagaStep};
@@ -11,18 +12,19 @@ use crate::scenario::Kind;
 pub(super) fn orchestrator_settings(
     resolver: &Resolver<'_>,
     node: &Orchestrator,
-) -> SagaWithUndoPolicy {
-    let mut undo = saga::UndoPolicy::default();
-    undo.waits_for_steps = node.wait_for_running_steps;
-    undo.compensates_unknown = node.compensate_unknown;
+) -> OrchestratorSettings {
     let steps = node.steps.iter();
-    let settings = OrchestratorSettings {
+    OrchestratorSettings {
         node: resolver.node,
         patience: saga::SagaSettings {
             timeout: node.timeout,
             longest: node.longest,
             attempts: node.attempts,
             compensations: node.compensations,
+            undo: saga::UndoPolicy {
+                waits_for_steps: node.wait_for_running_steps,
+                compensates_unknown: node.compensate_unknown,
+            },
         },
         limit: node.limit,
         at_once: node.at_once,
@@ -30,8 +32,7 @@ pub(super) fn orchestrator_settings(
         amount: node.amount,
         calls: node.steps.iter().map(|step| step.resolve_calls(resolver)).collect(),
         replicas: node.replica_count(),
-    };
-    SagaWithUndoPolicy(settings, undo)
+    }
 }
 
 pub(in crate::node_kinds) fn command_plan(
@@ -51,11 +52,15 @@ pub(in crate::node_kinds) fn command_plan(
     })
 }
 
-pub(in crate::node_kinds) fn participant_settings(node: &Participant) -> ParticipantSettings {
+pub(in crate::node_kinds) fn participant_settings(
+    node: &Participant,
+    remote_log: Option<RemoteLog>,
+) -> ParticipantSettings {
     ParticipantSettings {
         accounts: node.accounts,
         balance: node.balance,
         refuse: node.refuse.0,
         work: node.work.sampler(),
+        remote_log,
     }
 }

@@ -1,6 +1,5 @@
 //! Registration: each replica of a service sends heartbeats to a registry, or to the broker of its consumer group.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path, shorten};
@@ -183,7 +182,7 @@ impl Driver for HeartbeatDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref() {
+        if let Some(settings) = settings.downcast() {
             self.settings = *settings;
         }
     }
@@ -203,9 +202,5 @@ impl MachineSettings for Registration {
     /// Zero, because heartbeats are independent of requests.
     fn expected_events(&self) -> f64 {
         0.0
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

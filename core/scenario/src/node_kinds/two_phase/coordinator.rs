@@ -419,7 +419,7 @@ impl Driver for CoordinatorDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<CoordinatorSettings>() {
+        if let Some(settings) = settings.downcast::<CoordinatorSettings>() {
             self.settings = settings.clone();
         }
     }

@@ -331,7 +331,7 @@ impl Driver for ParticipantDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<ParticipantSettings>() {
+        if let Some(settings) = settings.downcast::<ParticipantSettings>() {
             self.settings = settings.clone();
         }
     }

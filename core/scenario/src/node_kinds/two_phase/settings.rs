@@ -1,6 +1,5 @@
 //! The resolved settings of 2PC coordinators and participants.
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
@@ -167,7 +166,7 @@ impl ParticipantSettings {
             coordinators: Coordinators::new(resolver),
             peer_addresses: peers.collect(),
             timeouts: timeouts(coordinator),
-            base: participant_settings(node),
+            base: participant_settings(node, None),
         }
     }
 }
@@ -186,10 +185,6 @@ impl MachineSettings for CoordinatorSettings {
         };
         per_transaction + per_branch * self.parts.len() as f64 + 6.0 * f64::from(self.replicas - 1)
     }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
 }
 
 impl MachineSettings for ParticipantSettings {
@@ -200,10 +195,6 @@ impl MachineSettings for ParticipantSettings {
     /// Zero, because the coordinator's estimate includes its commands.
     fn expected_events(&self) -> f64 {
         0.0
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }
 

@@ -3,7 +3,6 @@
 pub mod params;
 mod per_instance;
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::time::Instant;
@@ -14,34 +13,33 @@ use netsplit_machines::resilience::{Bulkhead, BulkheadAdmission, BulkheadSetting
 
 pub(crate) use super::resolved::ResolvedBulkhead as Settings;
 use crate::scenario::Call;
-use per_instance::Limits;
+use per_instance::InstanceGate;
 
 /// The bulkhead of a call, if it has one.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
     let bulkhead = call.bulkhead.as_ref()?;
-    let total = Settings(BulkheadSettings {
-        permits: bulkhead.permits,
-        queue: bulkhead.queue,
-        wait: bulkhead.wait,
-    });
-    Some(if bulkhead.is_per_instance() {
-        Arc::new(Limits {
-            total,
-            instance_permits: bulkhead.instance_permits.clone(),
-            sticky: bulkhead.sticky,
-        })
-    } else {
-        Arc::new(total)
-    })
+    Some(Arc::new(Settings {
+        total: BulkheadSettings {
+            permits: bulkhead.permits,
+            queue: bulkhead.queue,
+            wait: bulkhead.wait,
+        },
+        instance_permits: if bulkhead.is_per_instance() {
+            bulkhead.instance_permits.clone()
+        } else {
+            Vec::new()
+        },
+        sticky: bulkhead.sticky,
+    }))
 }
 
 impl GateSettings for Settings {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {
-        Box::new(BulkheadGate(Bulkhead::new(self.0)))
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
+        if self.instance_permits.is_empty() {
+            Box::new(BulkheadGate(Bulkhead::new(self.total)))
+        } else {
+            Box::new(InstanceGate::new(self))
+        }
     }
 }
 
@@ -52,8 +50,8 @@ struct BulkheadGate(Bulkhead<CallId>);
 
 impl Gate for BulkheadGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
-        if let Some(Settings(limits)) = settings.as_any().downcast_ref() {
-            self.0.configure(*limits);
+        if let Some(Settings { total, .. }) = settings.downcast() {
+            self.0.configure(*total);
         }
     }
 

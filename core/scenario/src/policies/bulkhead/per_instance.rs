@@ -3,45 +3,17 @@
 //! The bulkhead picks the instance itself, so a frozen instance ties up only its own permits. An attempt waits in the shared queue until any instance
 //! has a free permit. If the attempt can use only one instance, it waits in that instance's queue.
 
-use std::any::Any;
 use std::collections::VecDeque;
 
-use netsplit_base::time::Instant;
 use netsplit_engine::gate::{Admission, Assignment, Caller, Gate, GatePermit, GateSettings};
 use netsplit_engine::packet::CallId;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::BulkheadSettings;
 
-/// The settings of a bulkhead with limits per instance.
-#[derive(Debug)]
-pub(super) struct Limits {
-    pub(super) total: super::Settings,
-    pub(super) instance_permits: Vec<u32>,
-    pub(super) sticky: bool,
-}
-
-impl GateSettings for Limits {
-    fn gate(&self, _: Instant) -> Box<dyn Gate> {
-        Box::new(InstanceGate {
-            total: self.total.0,
-            instance_permits: self.instance_permits.clone(),
-            sticky: self.sticky,
-            instances: Vec::new(),
-            shared_queue: VecDeque::new(),
-            admitted_calls: VecDeque::new(),
-        })
-    }
-
-    /// Only the shared settings can change during a run.
-    fn as_any(&self) -> &dyn Any {
-        &self.total
-    }
-}
-
 /// The ticket of an attempt that has no usable instance, and so fails after admission. All other tickets are instance numbers.
 const UNASSIGNED: GatePermit = GatePermit(u32::MAX - 1);
 
-struct InstanceGate {
+pub(super) struct InstanceGate {
     total: BulkheadSettings,
     instance_permits: Vec<u32>,
     sticky: bool,
@@ -59,6 +31,17 @@ struct Instance {
 }
 
 impl InstanceGate {
+    pub(super) fn new(settings: &super::Settings) -> Self {
+        Self {
+            total: settings.total,
+            instance_permits: settings.instance_permits.clone(),
+            sticky: settings.sticky,
+            instances: Vec::new(),
+            shared_queue: VecDeque::new(),
+            admitted_calls: VecDeque::new(),
+        }
+    }
+
     fn is_saturated(&self, instance: u32) -> bool {
         let limits = &self.instance_permits;
         let index = instance as usize;
@@ -109,7 +92,7 @@ impl InstanceGate {
 
 impl Gate for InstanceGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
-        if let Some(super::Settings(total)) = settings.as_any().downcast_ref() {
+        if let Some(super::Settings { total, .. }) = settings.downcast() {
             self.total = *total;
         }
     }

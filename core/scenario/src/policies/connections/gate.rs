@@ -331,7 +331,7 @@ impl PoolGate {
 
 impl Gate for PoolGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
-        if let Some(&settings) = settings.as_any().downcast_ref::<Settings>()
+        if let Some(&settings) = settings.downcast::<Settings>()
             && settings != self.settings
         {
             // The pools exist already, so their layout stays.

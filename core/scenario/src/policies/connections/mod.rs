@@ -5,7 +5,6 @@ pub(super) mod observer;
 pub mod params;
 mod pool;
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
@@ -154,9 +153,5 @@ impl GateSettings for Settings {
 
     fn multiplexes(&self) -> bool {
         self.streams > 1
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

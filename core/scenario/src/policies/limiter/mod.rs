@@ -2,7 +2,6 @@
 
 mod per_user;
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
@@ -106,10 +105,6 @@ impl GateSettings for Settings {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {
         Box::new(LimitGate::new(*self))
     }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
 }
 
 /// The limit that decides which calls of a process pass.
@@ -153,7 +148,7 @@ fn admit_by_rate(limiter: &mut RateLimiter, now: Instant, time_left: Span) -> Ad
 impl Gate for LimitGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
         // The algorithm of a limit cannot change during a run.
-        match (self, settings.as_any().downcast_ref()) {
+        match (self, settings.downcast()) {
             (Self::Rate(limiter), Some(Settings::Rate(settings))) => limiter.configure(*settings),
             (Self::Adaptive(limit, _), Some(Settings::Adaptive(settings))) => {
                 limit.configure(*settings);

@@ -1,7 +1,5 @@
 //! A rate limit for each user, like nginx's `limit_req` with the client's address as its key.
 
-use std::any::Any;
-
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::gate::{Admission, Caller, Gate, GatePermit, GateSettings};
@@ -20,10 +18,6 @@ impl GateSettings for PerUserSettings {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {
         Box::new(UserGate { rate: self.0, limiters_by_user: SortedMap::new() })
     }
-
-    fn as_any(&self) -> &dyn Any {
-        self
-    }
 }
 
 struct UserGate {
@@ -33,7 +27,7 @@ struct UserGate {
 
 impl Gate for UserGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
-        if let Some(PerUserSettings(rate)) = settings.as_any().downcast_ref() {
+        if let Some(PerUserSettings(rate)) = settings.downcast() {
             self.rate = *rate;
         }
     }

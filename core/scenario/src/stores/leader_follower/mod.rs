@@ -9,7 +9,6 @@ use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::MachineSettings;
-use netsplit_engine::protocols::StrictLeaderFollower;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::leader_follower::{self, LeaderFollowerSettings};
 use serde_json::json;
@@ -134,13 +133,14 @@ impl StoreMode for LeaderFollower {
     }
 
     fn machine(&self, _: &[String]) -> Arc<dyn MachineSettings> {
-        let settings = LeaderFollowerSettings {
+        Arc::new(LeaderFollowerSettings {
             replicas: self.replicas,
             acknowledge: match self.acknowledge {
                 Acknowledge::Async => leader_follower::AckMode::Async,
                 Acknowledge::SemiSync => leader_follower::AckMode::SemiSync,
                 Acknowledge::Sync => leader_follower::AckMode::Sync,
             },
+            min_in_sync: self.min_in_sync_replicas,
             lag: self.lag,
             reads: match self.reads {
                 Reads::Leader => leader_follower::Reads::Leader,
@@ -155,7 +155,6 @@ impl StoreMode for LeaderFollower {
             heartbeat: self.heartbeat,
             timeout: self.timeout,
             fencing: self.fencing,
-        };
-        Arc::new(StrictLeaderFollower::new(settings, self.min_in_sync_replicas))
+        })
     }
 }

@@ -8,8 +8,9 @@ use netsplit_engine::driver::Leadership;
 use netsplit_engine::driver::replicated_log::ELECTION_TIMEOUT;
 use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed, ReplicaRole};
-use netsplit_machines::consensus::{multi_paxos, raft};
+use netsplit_machines::consensus::multi_paxos;
 
 use super::leaders::{GroupState, visit_leaderless_periods};
 use crate::cause::{Delay, Mechanism, Part, Vacancy};
@@ -124,8 +125,8 @@ pub(crate) fn attribute_elections(facts: &EvaluationContext<'_>) -> Vec<Part> {
 /// The reason for an election against a working leader.
 fn disruption_reason(facts: &EvaluationContext<'_>, group: &NodeShape, at: Instant) -> Vacancy {
     let node = usize::from(facts.plan.shape.processes[group.first as usize].node);
-    let parameters = settings_at(facts.plan, at).nodes[node].machine_as::<raft::Parameters>();
-    if parameters.is_some_and(|raft| raft.election_min < raft.heartbeat) {
+    let raft = settings_at(facts.plan, at).nodes[node].machine_as::<RaftSettings>();
+    if raft.is_some_and(|raft| raft.parameters.election_min < raft.parameters.heartbeat) {
         Vacancy::RareHeartbeats
     } else {
         Vacancy::Deposed
@@ -164,8 +165,8 @@ impl Elections {
         let mut leader_terms = vec![None; candidacies.len()];
         let mut step_downs = SortedMap::new();
         // After a leader has resigned, only a leadership transfer starts an election sooner than this.
-        let min_silence = match settings.machine_as::<raft::Parameters>() {
-            Some(parameters) => {
+        let min_silence = match settings.machine_as::<RaftSettings>() {
+            Some(RaftSettings { parameters, .. }) => {
                 parameters.election_min - parameters.heartbeat.min(parameters.election_min)
             }
             None if group.kind == "orchestrator" => ELECTION_TIMEOUT.start.scaled(0.5),

@@ -1,18 +1,18 @@
 //! Detects runs whose results depend on a quorum variant that the scenario does not enable.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::{Capacity, Plan, PlannedFault};
 use netsplit_engine::recording::{Recording, StoreCall};
 use netsplit_engine::vocabulary::{Outcome, Verb};
+use netsplit_machines::replication::quorum::QuorumSettings;
 
 /// Above this utilisation, queueing dominates the latency.
 const BUSY_UTILISATION: f64 = 0.8;
 
 /// The settings of a quorum store. Returns `None` in a lab, because labs deliberately use the protocol as published.
-fn quorum_store(plan: &Plan, node: usize) -> Option<QuorumStore> {
-    QuorumStore::of(plan, node).filter(|_| !plan.source.is_lab)
+fn quorum_store(plan: &Plan, node: usize) -> Option<&QuorumSettings> {
+    plan.quorum_store(node).filter(|_| !plan.source.is_lab)
 }
 
 fn calls_to_store(recording: &Recording, node: usize) -> impl Iterator<Item = &StoreCall> {
@@ -63,8 +63,10 @@ fn is_busy(plan: &Plan, recording: &Recording, node: usize) -> bool {
 
 /// True if reads that go to more than R replicas hide a fault or use scarce capacity.
 pub(crate) fn reads_every_replica(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    quorum_store(plan, node).is_some_and(|QuorumStore { settings, variants }| {
-        variants.read_routing.is_none() && settings.spares == 0 && settings.read < settings.replicas
+    quorum_store(plan, node).is_some_and(|settings| {
+        settings.variants.read_routing.is_none()
+            && settings.spares == 0
+            && settings.read < settings.replicas
     }) && (is_busy(plan, recording, node)
         || disruptive_faults(plan, recording, node).next().is_some())
         && calls_to_store(recording, node).any(|call| call.kind == Verb::Read)
@@ -102,10 +104,11 @@ pub(crate) fn needs_hash_ring(plan: &Plan, recording: &Recording, node: usize) -
 
 /// True if a replica returns from an outage, and no background task sends it the writes that it missed.
 pub(crate) fn returns_without_hints(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let has_no_repair =
-        quorum_store(plan, node).is_some_and(|QuorumStore { settings, variants }| {
-            !variants.coordinator_hints && settings.spares == 0 && settings.anti_entropy.is_none()
-        });
+    let has_no_repair = quorum_store(plan, node).is_some_and(|settings| {
+        !settings.variants.coordinator_hints
+            && settings.spares == 0
+            && settings.anti_entropy.is_none()
+    });
     if !has_no_repair {
         return false;
     }

@@ -11,7 +11,6 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::MachineSettings;
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::quorum::{QuorumSettings, Regions, Ring};
 use serde_json::json;
@@ -109,7 +108,7 @@ impl StoreMode for Quorum {
     }
 
     fn machine(&self, zones: &[String]) -> Arc<dyn MachineSettings> {
-        let settings = QuorumSettings {
+        Arc::new(QuorumSettings {
             replicas: self.replicas,
             write: self.write,
             read: self.read,
@@ -124,8 +123,8 @@ impl StoreMode for Quorum {
             handoff: self.handoff,
             anti_entropy: self.anti_entropy,
             regions: process_regions(if self.local { zones } else { &[] }),
-        };
-        Arc::new(QuorumStore { settings, variants: self.variants(zones) })
+            variants: self.variants(zones),
+        })
     }
 }
 

@@ -12,15 +12,17 @@ use crate::scenario::needs::is_variable;
 
 impl Quorum {
     pub(super) fn variants(&self, zones: &[String]) -> QuorumVariants {
-        let mut routing = ReadRouting::new(self.down_after);
-        routing.speculate_after = self.speculate_after;
-        routing.regions = process_regions(zones);
-        let mut variants = QuorumVariants::default();
-        variants.nodes = self.nodes;
-        variants.read_routing = (!self.read_all_replicas).then_some(routing);
-        variants.coordinator_hints = self.coordinator_hints;
-        variants.fail_fast_after = self.fail_fast.then_some(self.down_after);
-        variants
+        let routing = ReadRouting {
+            down_after: self.down_after,
+            speculate_after: self.speculate_after,
+            regions: process_regions(zones),
+        };
+        QuorumVariants {
+            nodes: self.nodes,
+            read_routing: (!self.read_all_replicas).then_some(routing),
+            coordinator_hints: self.coordinator_hints,
+            fail_fast_after: self.fail_fast.then_some(self.down_after),
+        }
     }
 
     /// Reports variants that conflict with the other keys of the `replication` at `path`.

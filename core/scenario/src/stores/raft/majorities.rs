@@ -13,9 +13,9 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{GroupMembers, NO_REQUEST, Observed};
-use netsplit_machines::consensus::raft::Parameters;
 
 use super::raft_groups;
 use crate::cause::{Mechanism, Part};
@@ -28,8 +28,8 @@ pub(super) fn reconfigured_groups(plan: &Plan) -> impl Iterator<Item = &NodeShap
         let all_members = u64::from(GroupMembers::first(group.members()).members);
         let mut settings = plan.settings.iter();
         settings.any(|settings| {
-            let parameters = settings.nodes[node].machine_as::<Parameters>();
-            let members = parameters.and_then(|parameters| parameters.members);
+            let raft = settings.nodes[node].machine_as::<RaftSettings>();
+            let members = raft.and_then(|raft| raft.parameters.members);
             members.is_some_and(|members| members.bits() != all_members)
         })
     })

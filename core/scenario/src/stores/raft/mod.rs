@@ -10,8 +10,8 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::MachineSettings;
-use netsplit_engine::internal::RaftOptions;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::consensus::raft::{
     Forwarding, Members, Parameters, ReadMode, Reconfiguration,
@@ -30,22 +30,6 @@ impl Raft {
             return Members::first(self.replicas);
         }
         self.members.iter().map(|number| *number as u32).collect()
-    }
-
-    fn options(&self) -> RaftOptions {
-        RaftOptions {
-            lease: (self.reads == Reads::Lease)
-                .then(|| self.election_timeout.scaled(1.0 / self.drift_bound)),
-            sticky_followers: self.sticky_followers,
-            announce_commits: self.announce_commits,
-            ignore_candidates: self.ignore_candidates,
-            forwarding: match self.follower_requests {
-                FollowerRequests::Redirect => Forwarding::Redirect,
-                FollowerRequests::Proxy => Forwarding::Proxy,
-                FollowerRequests::Forward => Forwarding::Apply,
-            },
-            first_leader: self.first_leader.map(|number| number - 1),
-        }
     }
 }
 
@@ -157,12 +141,25 @@ impl StoreMode for Raft {
             own_entry_first: true,
             learners: self.learners,
             snapshot_after: self.snapshot_after,
+            lease: (self.reads == Reads::Lease)
+                .then(|| self.election_timeout.scaled(1.0 / self.drift_bound)),
+            sticky_followers: self.sticky_followers,
+            announce_commits: self.announce_commits,
+            ignore_candidates: self.ignore_candidates,
         };
-        self.options().settings(parameters)
+        Arc::new(RaftSettings {
+            parameters,
+            forwarding: match self.follower_requests {
+                FollowerRequests::Redirect => Forwarding::Redirect,
+                FollowerRequests::Proxy => Forwarding::Proxy,
+                FollowerRequests::Forward => Forwarding::Apply,
+            },
+            first_leader: self.first_leader.map(|number| number - 1),
+        })
     }
 }
 
 /// The stores that Raft replicates.
 fn raft_groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
-    plan.nodes_with::<Parameters>().map(|(node, _)| node)
+    plan.nodes_with::<RaftSettings>().map(|(node, _)| node)
 }

@@ -7,8 +7,8 @@ use netsplit_engine::observer::{
     VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::vocabulary::Observed;
-use netsplit_machines::consensus::raft::Parameters;
 
 use super::{majorities, raft_groups};
 use crate::stores::leadership::{InvariantChecker, check_property};
@@ -63,8 +63,8 @@ pub(in crate::stores) const RAFT: Observer = Observer {
 };
 
 fn takes_snapshots(plan: &Plan) -> bool {
-    let mut groups = plan.nodes_with::<Parameters>();
-    groups.any(|(_, parameters)| parameters.snapshot_after.is_some())
+    let mut groups = plan.nodes_with::<RaftSettings>();
+    groups.any(|(_, raft)| raft.parameters.snapshot_after.is_some())
 }
 
 fn snapshots_installed(facts: &EvaluationContext<'_>) -> usize {

@@ -2,20 +2,19 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
-use netsplit_engine::internal::{RaftOptions, first_value, longest_disk_stall};
-use netsplit_engine::plan::{NodeSettings, Plan};
+use netsplit_engine::internal::{first_value, longest_disk_stall};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, Verb};
-use netsplit_machines::consensus::raft::{Parameters, ReadMode};
+use netsplit_machines::consensus::raft::ReadMode;
 
 /// With an election timeout of at least this length, sticky followers add about a second or more to a failover.
 const LONG_TIMEOUT: Span = Span::from_millis(500);
 
 /// The settings of a Raft store. Returns `None` in a lab, because labs deliberately use the protocol as published.
-fn raft_settings(plan: &Plan, node: usize) -> Option<(&Parameters, RaftOptions)> {
-    let settings: &NodeSettings = &plan.settings[0].nodes[node];
-    let options = RaftOptions::of(settings.machine.as_deref()?)?;
-    (!plan.source.is_lab).then_some((settings.machine_as()?, options))
+fn raft_settings(plan: &Plan, node: usize) -> Option<&RaftSettings> {
+    plan.settings[0].nodes[node].machine_as().filter(|_| !plan.source.is_lab)
 }
 
 /// True if a store with a long election timeout has failed over without sticky followers or commit announcements.
@@ -25,19 +24,20 @@ pub(crate) fn fails_over_as_in_paper(plan: &Plan, recording: &Recording, node: u
         processes.contains(&observation.process)
             && matches!(observation.what, Observed::Became { role: ReplicaRole::Leader, .. })
     });
-    raft_settings(plan, node).is_some_and(|(parameters, options)| {
+    raft_settings(plan, node).is_some_and(|RaftSettings { parameters, .. }| {
         parameters.election_min >= LONG_TIMEOUT
-            && !options.sticky_followers
-            && !options.announce_commits
+            && !parameters.sticky_followers
+            && !parameters.announce_commits
     }) && elections.nth(1).is_some()
 }
 
 /// True if a follower read has missed a write that was acknowledged less than a heartbeat earlier.
 pub(crate) fn reads_before_heartbeat(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let Some((parameters, options)) = raft_settings(plan, node) else {
+    let Some(RaftSettings { parameters, .. }) = raft_settings(plan, node) else {
         return false;
     };
-    if options.announce_commits || !matches!(parameters.read_mode, ReadMode::Any | ReadMode::Causal)
+    if parameters.announce_commits
+        || !matches!(parameters.read_mode, ReadMode::Any | ReadMode::Causal)
     {
         return false;
     }
@@ -62,13 +62,13 @@ pub(crate) fn has_random_leader_region(plan: &Plan, _: &Recording, node: usize) 
     let topology = &plan.shape.topology;
     let region = |process: u32| topology.processes[process as usize].zone.split('/').next();
     let store = &topology.nodes[node];
-    raft_settings(plan, node).is_some_and(|(_, options)| options.first_leader.is_none())
+    raft_settings(plan, node).is_some_and(|settings| settings.first_leader.is_none())
         && store.processes().any(|process| region(process) != region(store.first))
 }
 
 /// True if an fsync has outlasted the election timeout.
 pub(crate) fn has_disk_stall(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    raft_settings(plan, node).is_some_and(|(parameters, _)| {
+    raft_settings(plan, node).is_some_and(|RaftSettings { parameters, .. }| {
         longest_disk_stall(recording, node) > parameters.election_min
     })
 }
@@ -85,6 +85,6 @@ pub(crate) fn reads_at_unconfirmed_leader(plan: &Plan, node: usize) -> bool {
 
 /// The read mode of a store with several replicas.
 fn read_mode(plan: &Plan, node: usize) -> Option<ReadMode> {
-    let (parameters, _) = raft_settings(plan, node)?;
+    let RaftSettings { parameters, .. } = raft_settings(plan, node)?;
     (plan.shape.topology.nodes[node].replicas > 1).then_some(parameters.read_mode)
 }

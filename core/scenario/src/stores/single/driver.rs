@@ -166,7 +166,7 @@ impl Driver for SingleDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<SingleSettings>() {
+        if let Some(settings) = settings.downcast::<SingleSettings>() {
             self.durable = settings.durable;
         }
     }

@@ -4,7 +4,6 @@ mod driver;
 pub(crate) mod keys;
 pub mod params;
 
-use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_engine::driver::{Driver, MachineSettings};
@@ -63,9 +62,5 @@ impl MachineSettings for SingleSettings {
     /// One sync at the end of the work.
     fn expected_events(&self) -> f64 {
         1.0
-    }
-
-    fn as_any(&self) -> &dyn Any {
-        self
     }
 }

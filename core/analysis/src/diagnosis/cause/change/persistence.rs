@@ -1,7 +1,6 @@
 //! Whether the cause of a reduced harm is still there. Only a cause that is known to be gone is said to be.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::PlannedFault;
 use netsplit_engine::vocabulary::Outcome;
@@ -60,7 +59,7 @@ fn persists(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<bool> {
     match (mechanism, mechanism.delay()) {
         (M::DisjointQuorums, _) => {
             let node = good.plan.shape.node(&growth.place_name)?;
-            let quorums = QuorumStore::of(&good.plan, node.into())?.settings;
+            let quorums = good.plan.quorum_store(node.into())?;
             (quorums.regions == Regions::default())
                 .then_some(quorums.read + quorums.write <= quorums.replicas)
         }

@@ -6,7 +6,7 @@ use netsplit_base::time::{Instant, Span};
 use super::super::super::ClientReply;
 use super::super::{Durable, Effects, Input, Members, Parameters, RaftMessage, Record, Timer};
 use super::invariants::InvariantChecker;
-use super::{Journal, Replica, TestEffect, TestInput, Variant};
+use super::{Journal, Replica, TestEffect, TestInput};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// A `SplitMix64` generator, so that a seed determines a whole run.
@@ -47,7 +47,6 @@ pub(super) struct Cluster {
     /// The members at the start.
     initial_members: Members,
     parameters: Parameters,
-    variant: Variant,
 }
 
 impl Cluster {
@@ -79,18 +78,9 @@ impl Cluster {
             violations: None,
             initial_members: initial,
             parameters,
-            variant: |replica| replica,
         };
         (0..nodes).for_each(|node| cluster.restart(node));
         cluster
-    }
-
-    pub(super) fn with_variant(mut self, variant: Variant) -> Self {
-        self.variant = variant;
-        for node in &mut self.nodes {
-            node.replica = node.replica.take().map(variant);
-        }
-        self
     }
 
     pub(super) fn size(&self) -> u32 {
@@ -219,7 +209,7 @@ impl Cluster {
             let parameters = self.parameters;
             let disk = host.disk.clone();
             let replica = Replica::recover(node, self.initial_members, parameters, disk, &mut out);
-            self.nodes[node as usize].replica = Some((self.variant)(replica));
+            self.nodes[node as usize].replica = Some(replica);
             self.execute_outputs(node, out);
         }
     }

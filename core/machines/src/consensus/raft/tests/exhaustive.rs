@@ -13,7 +13,7 @@ use super::super::{
 };
 use super::super::{Term, Timer};
 use super::invariants::InvariantChecker;
-use super::{Journal, Replica, TestEffect, TestInput, VARIANTS, Variant, step};
+use super::{Journal, Replica, TestEffect, TestInput, step, variants};
 use std::collections::{BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -37,7 +37,6 @@ struct Bounds {
     /// The members at the start.
     initial_members: Members,
     parameters: Parameters,
-    variant: Variant,
     /// True if a leader may transfer leadership at any time.
     allows_transfers: bool,
     /// True if a crash also erases the disk.
@@ -217,9 +216,7 @@ impl ModelState {
 }
 
 fn recover(me: u32, bounds: Bounds, disk: Durable<u32, Journal>) -> Replica {
-    let replica =
-        Replica::recover(me, bounds.initial_members, bounds.parameters, disk, &mut Vec::new());
-    (bounds.variant)(replica)
+    Replica::recover(me, bounds.initial_members, bounds.parameters, disk, &mut Vec::new())
 }
 
 /// Result of a search.
@@ -270,7 +267,6 @@ fn bounds([replicas, term, log, crashes, heartbeats]: [u32; 5], fast_disks: bool
     Bounds {
         initial_members: Members::first(replicas),
         parameters: Parameters::default(),
-        variant: |replica| replica,
         allows_transfers: false,
         wipes_disks: false,
         replicas,
@@ -385,9 +381,8 @@ fn invariants_hold_in_the_shortest_runs_of_a_safe_membership_change() {
 fn invariants_hold_in_every_run_with_leadership_transfers() {
     // The clock stands still, so only a timeout of zero lets a follower give up on its leader.
     let parameters = Parameters { election_min: Span::ZERO, ..Parameters::default() };
-    for &variant in VARIANTS {
-        let bounds =
-            Bounds { parameters, variant, allows_transfers: true, ..bounds([2, 2, 2, 0, 0], true) };
+    for parameters in variants(parameters) {
+        let bounds = Bounds { parameters, allows_transfers: true, ..bounds([2, 2, 2, 0, 0], true) };
         let result = explore_states(bounds, 200_000);
         assert!(result.is_exhaustive && result.max_committed == 3, "{result:?}");
     }

@@ -42,9 +42,9 @@ impl World {
     fn new(mode: Forwarding, replicas: u32) -> Self {
         let member = |me| {
             let members = Members::first(replicas);
-            let parameters = Parameters::default();
+            let parameters = Parameters { announce_commits: true, ..Parameters::default() };
             let raft = Raft::recover(me, members, parameters, Durable::default(), &mut Vec::new());
-            (raft.with_commit_announcements(), Forwarder::new(mode))
+            (raft, Forwarder::new(mode))
         };
         let mut world = Self {
             mode,

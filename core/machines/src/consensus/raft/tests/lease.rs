@@ -2,13 +2,17 @@
 
 use netsplit_base::time::{Instant, Span};
 
-use super::super::{Appended, Effects, Input, RaftMessage, Timer};
+use super::super::{Appended, Effects, Input, Parameters, RaftMessage, Term, Timer};
 use super::transitions::{
-    append_entries, client_replies, follower, leader, log_position, received_from,
+    append_entries, client_replies, follower_with_parameters, into_leader, log_position,
+    received_from,
 };
 use super::{Journal, Replica, TestInput};
 
-const LEASE: Span = Span::from_millis(100);
+fn follower(term: Term, terms: &[Term]) -> Replica {
+    let lease = Some(Span::from_millis(100));
+    follower_with_parameters(term, terms, Parameters { lease, ..Parameters::default() })
+}
 
 fn step_at(replica: &mut Replica, millis: u64, input: TestInput) -> Effects<u32, Journal, u64> {
     let mut out = Vec::new();
@@ -23,7 +27,7 @@ fn append_reply(appended: Appended, round: u64) -> TestInput {
 
 /// The leader of term 1, which has committed its no-op and starts round 1 at 50 ms.
 fn leader_after_heartbeat() -> Replica {
-    let mut replica = leader(0, &[]).with_lease(LEASE);
+    let mut replica = into_leader(follower(0, &[]));
     step_at(&mut replica, 0, Input::Persisted { records: 1 });
     step_at(&mut replica, 0, append_reply(Appended::Matched { index: 1 }, 0));
     assert_eq!(replica.commit_index(), 1);
@@ -59,7 +63,7 @@ fn a_lease_needs_a_majority_and_counts_from_the_heartbeat() {
 
 #[test]
 fn a_lease_needs_a_committed_entry_of_the_term() {
-    let mut replica = leader(0, &[]).with_lease(LEASE);
+    let mut replica = into_leader(follower(0, &[]));
     step_at(&mut replica, 50, Input::Timer(Timer::Heartbeat));
     step_at(&mut replica, 60, append_reply(Appended::Matched { index: 0 }, 1));
     assert!(!reads_locally(&replica, 70));
@@ -74,7 +78,7 @@ fn a_reply_to_an_earlier_term_confirms_no_round() {
 
 #[test]
 fn a_follower_ignores_candidates_for_an_election_timeout() {
-    let mut replica = follower(0, &[]).with_lease(LEASE);
+    let mut replica = follower(0, &[]);
     step_at(&mut replica, 10, received_from(1, append_entries(1, log_position(0, 0), &[], 0)));
     assert!(!grants_vote(&mut replica, 159));
     assert!(grants_vote(&mut replica, 160));
@@ -82,8 +86,8 @@ fn a_follower_ignores_candidates_for_an_election_timeout() {
 
 #[test]
 fn a_restarted_replica_honours_the_lease_that_it_may_have_granted() {
-    assert!(grants_vote(&mut follower(0, &[]).with_lease(LEASE), 10));
-    let mut restarted = follower(1, &[1]).with_lease(LEASE);
+    assert!(grants_vote(&mut follower(0, &[]), 10));
+    let mut restarted = follower(1, &[1]);
     assert!(!grants_vote(&mut restarted, 10));
     assert!(grants_vote(&mut restarted, 160));
 }

@@ -19,7 +19,7 @@ mod variants;
 use netsplit_base::time::{Instant, Span};
 
 use super::super::{ClientCommand, StateMachine};
-use super::{Effect, Effects, Input, Raft};
+use super::{Effect, Effects, Input, Parameters, Raft};
 
 /// A state machine that records which commands were applied, in which order and how often.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -49,16 +49,16 @@ type Replica = Raft<u32, Journal, u64>;
 type TestInput = Input<u32, Journal, u64>;
 type TestEffect = Effect<u32, Journal, u64>;
 
-/// A function that enables an optional Raft feature on a replica. It is applied after each recovery.
-type Variant = fn(Replica) -> Replica;
-
-const VARIANTS: &[Variant] = &[
-    |replica| replica,
-    |replica| replica.with_lease(Span::from_millis(100)),
-    Replica::with_sticky_followers,
-    Replica::with_commit_announcements,
-    Replica::with_ignored_candidates,
-];
+/// The parameters as they are, and with each optional Raft feature in turn.
+fn variants(parameters: Parameters) -> [Parameters; 5] {
+    [
+        parameters,
+        Parameters { lease: Some(Span::from_millis(100)), ..parameters },
+        Parameters { sticky_followers: true, ..parameters },
+        Parameters { announce_commits: true, ..parameters },
+        Parameters { ignore_candidates: true, ..parameters },
+    ]
+}
 
 /// A write request.
 fn write_request(command: u32) -> TestInput {

@@ -5,7 +5,7 @@ use netsplit_base::time::Span;
 use super::super::super::{ClientCommand, ClientReply, CommandId, Payload};
 use super::super::{Configuration, Content, Entry, Input, Members, Parameters, Reconfiguration};
 use super::cluster::Cluster;
-use super::{Replica, VARIANTS};
+use super::{Replica, variants};
 use std::collections::BTreeMap;
 
 /// Request IDs at or above this value identify reads.
@@ -266,11 +266,10 @@ fn invariants_hold_while_members_change_and_logs_are_compacted() {
 #[test]
 fn invariants_hold_with_leadership_transfers_in_every_variant() {
     let requests = [request_transfer, request_membership_change];
-    for variant in VARIANTS {
+    for variant in variants(Parameters::default()) {
         let run = |seed: u64| {
-            let parameters = Parameters { pre_vote: seed % 4 < 2, ..Parameters::default() };
-            let cluster =
-                Cluster::new(3 + seed as u32 % 3, parameters, seed).with_variant(*variant);
+            let parameters = Parameters { pre_vote: seed % 4 < 2, ..variant };
+            let cluster = Cluster::new(3 + seed as u32 % 3, parameters, seed);
             let (_, commands, _) = random_run(cluster, &requests[..=seed as usize % 2]);
             commands
         };

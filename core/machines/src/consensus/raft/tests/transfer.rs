@@ -2,15 +2,15 @@
 
 use super::super::Parameters;
 use super::cluster::Cluster;
-use super::{Replica, VARIANTS, write_request};
+use super::{Replica, variants, write_request};
 
 /// The clock does not advance during the transfer, so it must succeed without an election timeout.
 #[test]
 fn a_lagging_successor_catches_up_and_leads_the_next_term() {
     let parameters =
         Parameters { max_batch: 1, in_flight: 1, pre_vote: true, ..Parameters::default() };
-    for variant in VARIANTS {
-        let mut cluster = Cluster::new(5, parameters, 1).with_variant(*variant);
+    for parameters in variants(parameters) {
+        let mut cluster = Cluster::new(5, parameters, 1);
         let old_leader = cluster.run_until_elected();
         cluster.deliver_matching(|_| true);
         let term = cluster.leader().unwrap().term();

@@ -5,11 +5,11 @@ use netsplit_base::time::Span;
 use super::super::super::ClientCommand;
 use super::super::{Input, MessageKind, Parameters, Timer};
 use super::cluster::Cluster;
-use super::{Replica, Variant, write_request};
+use super::{Replica, write_request};
 
 /// A cluster of three without messages in flight, and its leader.
-fn settled_cluster(parameters: Parameters, variant: Variant) -> (Cluster, u32) {
-    let mut cluster = Cluster::new(3, parameters, 1).with_variant(variant);
+fn settled_cluster(parameters: Parameters) -> (Cluster, u32) {
+    let mut cluster = Cluster::new(3, parameters, 1);
     let leader = cluster.run_until_elected();
     cluster.deliver_matching(|_| true);
     (cluster, leader)
@@ -22,7 +22,7 @@ fn count_in_flight(cluster: &Cluster, kind: MessageKind) -> usize {
 #[test]
 fn heartbeats_and_read_rounds_send_no_entries_past_a_full_window() {
     let parameters = Parameters { max_batch: 1, in_flight: 1, ..Parameters::default() };
-    let (mut cluster, leader) = settled_cluster(parameters, |replica| replica);
+    let (mut cluster, leader) = settled_cluster(parameters);
     (0..5).for_each(|command| cluster.feed_input(leader, write_request(command)));
     cluster.feed_input(leader, Input::Timer(Timer::Heartbeat));
     cluster.feed_input(leader, Input::Request { request: 9, command: ClientCommand::Read(()) });
@@ -36,23 +36,24 @@ fn heartbeats_and_read_rounds_send_no_entries_past_a_full_window() {
 
 #[test]
 fn one_cut_link_deposes_the_leader_unless_candidates_are_ignored() {
-    let keeps_leader = |variant| {
-        let parameters = Parameters { check_quorum: true, ..Parameters::default() };
-        let (mut cluster, leader) = settled_cluster(parameters, variant);
+    let keeps_leader = |ignore_candidates| {
+        let parameters =
+            Parameters { check_quorum: true, ignore_candidates, ..Parameters::default() };
+        let (mut cluster, leader) = settled_cluster(parameters);
         let term = cluster.leader().unwrap().term();
         let follower = (leader + 1) % 3;
         cluster.partitioned_links.extend([(leader, follower), (follower, leader)]);
         (0..2_000).for_each(|_| cluster.run_fault_free_millisecond());
         cluster.leader().map(Replica::term) == Some(term)
     };
-    assert!(!keeps_leader(|replica| replica));
-    assert!(keeps_leader(Replica::with_ignored_candidates));
+    assert!(!keeps_leader(false));
+    assert!(keeps_leader(true));
 }
 
 #[test]
 fn a_commit_is_announced_to_the_follower_that_answers_its_probe_last() {
-    let mut cluster =
-        Cluster::new(3, Parameters::default(), 1).with_variant(Replica::with_commit_announcements);
+    let parameters = Parameters { announce_commits: true, ..Parameters::default() };
+    let mut cluster = Cluster::new(3, parameters, 1);
     cluster.feed_input(0, Input::Timer(Timer::Election));
     cluster.deliver_matching(|_| true);
     assert!(cluster.running_replicas().all(|replica| replica.commit_index() == 1));
@@ -60,7 +61,7 @@ fn a_commit_is_announced_to_the_follower_that_answers_its_probe_last() {
 
 #[test]
 fn a_transfer_is_announced_as_such() {
-    let (mut cluster, leader) = settled_cluster(Parameters::default(), |replica| replica);
+    let (mut cluster, leader) = settled_cluster(Parameters::default());
     cluster.run_on_replica(leader, Replica::transfer_leadership);
     assert_eq!(count_in_flight(&cluster, MessageKind::LeadershipTransfer), 2);
 }
@@ -69,7 +70,7 @@ fn a_transfer_is_announced_as_such() {
 fn an_idle_leader_refills_a_follower_with_an_empty_disk() {
     for snapshot_after in [None, Some(1)] {
         let parameters = Parameters { snapshot_after, ..Parameters::default() };
-        let (mut cluster, leader) = settled_cluster(parameters, |replica| replica);
+        let (mut cluster, leader) = settled_cluster(parameters);
         for command in 0..5 {
             cluster.feed_input(leader, write_request(command));
             cluster.deliver_matching(|_| true);

@@ -42,7 +42,7 @@ impl Search {
         if self.is_harsh {
             variants.fail_fast_after = Some(Span::ZERO);
         }
-        Quorum::recover(self.settings, me, incarnation, log).with_variants(variants)
+        Quorum::recover(QuorumSettings { variants, ..self.settings }, me, incarnation, log)
     }
 
     fn deliver(&mut self, world: &mut World, me: u32, input: Input<()>) {

@@ -48,7 +48,6 @@ pub(super) struct Cluster {
     draws: u64,
     now: Instant,
     settings: QuorumSettings,
-    variants: QuorumVariants,
     key: u32,
     processes: Vec<Option<Quorum<u32>>>,
     incarnations: Vec<u32>,
@@ -66,23 +65,13 @@ pub(super) struct Cluster {
 
 impl Cluster {
     pub(super) fn new(settings: QuorumSettings, seed: u64, skew: Span) -> Self {
-        Self::with_variants(settings, QuorumVariants::default(), seed, skew)
-    }
-
-    pub(super) fn with_variants(
-        settings: QuorumSettings,
-        variants: QuorumVariants,
-        seed: u64,
-        skew: Span,
-    ) -> Self {
-        let node_count = variants.ring(&settings).nodes();
-        let process = |me| Some(Quorum::recover(settings, me, 0, &[]).with_variants(variants));
+        let node_count = settings.ring().nodes();
+        let process = |me| Some(Quorum::recover(settings, me, 0, &[]));
         Self {
             rng: Rng::new(Seed(seed)),
             draws: 0,
             now: Instant::ZERO,
             settings,
-            variants,
             key: seed as u32,
             processes: (0..node_count).map(process).collect(),
             incarnations: vec![0; node_count as usize],
@@ -99,7 +88,7 @@ impl Cluster {
     /// Makes requests while processes crash, and returns the operations that were answered.
     pub(super) fn run_with_crashes(mut self, requests: u32) -> Vec<CompletedOperation> {
         let node_count = self.processes.len() as u32;
-        let has_hints = self.variants.coordinator_hints;
+        let has_hints = self.settings.variants.coordinator_hints;
         for process in (0..node_count).filter(|_| has_hints) {
             for tick in 0..15 {
                 self.schedule(
@@ -165,7 +154,7 @@ impl Cluster {
 
     fn sync_record(&mut self, me: u32, record: Record) {
         if let Record::Copy { key, .. } = record {
-            assert!(self.variants.ring(&self.settings).stores(me, key));
+            assert!(self.settings.ring().stores(me, key));
         }
         self.logs[me as usize].push(record);
         self.synced_records[me as usize] += 1;
@@ -178,9 +167,7 @@ impl Cluster {
         let incarnation = self.incarnations[me as usize];
         let process = &mut self.processes[me as usize];
         let log = &self.logs[me as usize];
-        process.get_or_insert_with(|| {
-            Quorum::recover(self.settings, me, incarnation, log).with_variants(self.variants)
-        });
+        process.get_or_insert_with(|| Quorum::recover(self.settings, me, incarnation, log));
     }
 
     fn start_request(&mut self, me: u32, request: u32) {

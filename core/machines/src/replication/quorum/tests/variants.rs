@@ -15,7 +15,7 @@ pub(super) fn cassandra_variants(nodes: u32) -> QuorumVariants {
 }
 
 fn coordinator() -> Quorum<char> {
-    process(QuorumSettings::default()).with_variants(cassandra_variants(3))
+    process(QuorumSettings { variants: cassandra_variants(3), ..QuorumSettings::default() })
 }
 
 fn sent_messages(outputs: &[Output<char>]) -> Vec<(u32, QuorumMessage)> {
@@ -143,8 +143,9 @@ fn every_combination_of_variants_stays_linearizable_under_faults() {
         variants.coordinator_hints = seed & 1 == 0;
         variants.read_routing.take_if(|_| seed & 2 == 0);
         variants.fail_fast_after.take_if(|_| seed & 4 == 0);
-        let operations = Cluster::with_variants(settings, variants, seed, Span::from_millis(500))
-            .run_with_crashes(60);
+        let operations =
+            Cluster::new(QuorumSettings { variants, ..settings }, seed, Span::from_millis(500))
+                .run_with_crashes(60);
         completed_count += operations.len();
         assert_eq!(first_inversion(&operations), None, "seed {seed}");
     }

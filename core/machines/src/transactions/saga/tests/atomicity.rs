@@ -56,10 +56,10 @@ fn sagas_stay_atomic_under_loss_duplication_and_crashes() {
     for seed in 0..150 {
         let rejected_step = |number: usize| [None, Some(2), None, Some(1)][number % 4];
         let sagas = (0..8).map(|number| three_steps(rejected_step(number), number > 3));
-        let settings = SagaSettings { attempts: 2, ..SagaSettings::default() };
+        let undo = UndoPolicy { waits_for_steps: seed % 2 == 0, ..UndoPolicy::default() };
+        let settings = SagaSettings { attempts: 2, undo, ..SagaSettings::default() };
         let fault_rates = FaultRates { loss_and_duplication: 0.2, crashes: 0.02 };
         let mut world = World::new(sagas.collect(), settings, fault_rates, seed);
-        world.undo.waits_for_steps = seed % 2 == 0;
         world.run(&[]);
         (0..8).for_each(|saga| outcome_counts[world.outcome(saga) as usize] += 1);
     }

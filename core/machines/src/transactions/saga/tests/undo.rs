@@ -21,10 +21,14 @@ struct Case {
 }
 
 impl Case {
+    fn settings(&self) -> SagaSettings {
+        SagaSettings { undo: self.undo, ..SagaSettings::default() }
+    }
+
     /// Runs the saga. Returns for each step whether it was started, whether it replied before the abort, and whether it was compensated.
     fn run(&self) -> [[bool; 3]; 3] {
         let step = |index| Step { joined: self.is_parallel && index > 0, ..debit(0, 1).at(index) };
-        let mut orchestrator = orchestrator();
+        let mut orchestrator = Orchestrator::recover(self.settings(), &[], &mut Vec::new());
         let mut log = Vec::new();
         let mut out = Vec::new();
         let [mut started, mut replied, mut compensated] = [[false; 3]; 3];
@@ -44,9 +48,8 @@ impl Case {
                 }
             }
             if replies == self.crash_after {
-                orchestrator = Orchestrator::recover(SagaSettings::default(), &log, &mut out);
+                orchestrator = Orchestrator::recover(self.settings(), &log, &mut out);
             }
-            orchestrator.set_undo_policy(self.undo);
             let mut reports = self.order.iter().flat_map(|step| {
                 [CommandReply::Acted(key(*step)), CommandReply::Compensated(key(*step))]
             });

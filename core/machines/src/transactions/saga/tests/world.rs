@@ -42,7 +42,6 @@ pub(super) struct World {
     now: Instant,
     fault_rates: FaultRates,
     settings: SagaSettings,
-    pub(super) undo: UndoPolicy,
     sagas: Vec<Arc<[Step<Command>]>>,
     orchestrator: Orchestrator<Command, u32>,
     orchestrator_log: Vec<Record<Command>>,
@@ -70,7 +69,6 @@ impl World {
             now: Instant::ZERO,
             fault_rates,
             settings,
-            undo: UndoPolicy::default(),
             orchestrator: Orchestrator::recover(settings, &[], &mut Vec::new()),
             orchestrator_log: Vec::new(),
             participants: (0..ORCHESTRATOR)
@@ -177,7 +175,6 @@ impl World {
 
     fn step_orchestrator(&mut self, input: Input<Command, u32>) {
         let mut out = Vec::new();
-        self.orchestrator.set_undo_policy(self.undo);
         self.orchestrator.step(input, &mut out);
         self.execute_outputs(out);
     }

@@ -385,7 +385,7 @@ impl Driver for BrokerDriver {
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+        if let Some(settings) = settings.downcast::<Settings>() {
             self.settings = settings.clone();
             if let Log::Replicated(log) = &mut self.log {
                 log.replica.configure(settings);

@@ -347,7 +347,7 @@ impl Driver for DatabaseDriver {
 
     /// Applies new settings. Service times may change during a run, but transactions and options may not.
     fn configure(&mut self, settings: &dyn MachineSettings) {
-        if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
+        if let Some(settings) = settings.downcast::<Settings>() {
             self.settings = settings.clone();
             self.can_lose_commits |= !matches!(settings.storage, Storage::Disk);
             self.log.configure(settings);

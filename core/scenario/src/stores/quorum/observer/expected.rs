@@ -6,7 +6,6 @@ use netsplit_base::random::{Draw, DrawKey, Entity, Purpose, Rng, Sampler, Seed};
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Job;
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::kernel::LinkProfile;
 use netsplit_engine::observer::ExpectationDefinition;
 use netsplit_engine::plan::{NodeSettings, Op, Plan};
@@ -29,11 +28,13 @@ pub(super) const FRESHNESS: ExpectationDefinition = ExpectationDefinition {
     name: "dashed: predicted from network and disk latency",
     says: "The dashed line is the prediction of the WARS staleness model (Bailis et al. 2012), from 1,000 samples of network, processing and disk latency. The predicted staleness ignores queueing, faults, read repair and later writes.",
     applies: |plan| {
-        super::quorum_stores(plan).count() == 1
-            && super::quorum_stores(plan).all(|(_, store)| store.variants.read_routing.is_none())
+        plan.quorum_stores().count() == 1
+            && plan.quorum_stores().all(|(_, store)| store.variants.read_routing.is_none())
     },
     values: |facts, ages| {
-        let model = super::quorum_stores(facts.plan)
+        let model = facts
+            .plan
+            .quorum_stores()
             .next()
             .and_then(|(node, quorums)| FreshnessModel::new(facts.plan, node, quorums));
         model.map_or_else(Vec::new, |model| model.fresh_read_ratios(ages))
@@ -70,7 +71,7 @@ impl TrialDraws {
 }
 
 impl<'a> FreshnessModel<'a> {
-    fn new(plan: &'a Plan, node: &NodeShape, quorums: QuorumStore) -> Option<Self> {
+    fn new(plan: &'a Plan, node: &NodeShape, quorums: &QuorumSettings) -> Option<Self> {
         let shape = &plan.shape;
         let store = shape.processes[node.first as usize].node;
         let route = |is_peer: bool| {
@@ -79,7 +80,7 @@ impl<'a> FreshnessModel<'a> {
         };
         Some(Self {
             plan,
-            settings: quorums.settings,
+            settings: *quorums,
             ring: quorums.ring(),
             peer_route: route(true)?,
             caller_route: route(false)?,

@@ -8,7 +8,6 @@ use netsplit_engine::observer::{Derived, EvaluationContext, quantiles};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 
-use super::quorum_stores;
 use crate::censoring::censoring_time;
 
 /// A hinted write that a process holds for an unreachable replica. A newer write of the key may replace it.
@@ -46,7 +45,7 @@ impl Derived for Hints {
 }
 
 fn observations<'a>(facts: &EvaluationContext<'a>) -> impl Iterator<Item = &'a Observation> {
-    let stores = quorum_stores(facts.plan);
+    let stores = facts.plan.quorum_stores();
     stores.flat_map(move |(store, _)| facts.observations_of(store))
 }
 

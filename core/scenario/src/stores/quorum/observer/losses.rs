@@ -8,12 +8,11 @@ use crate::stores::wipes::Wipes;
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::observer::{EvaluationContext, Loss};
 use netsplit_engine::recording::{Observation, StoreCall};
 use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::replication::quorum::QuorumSettings;
 
-use super::quorum_stores;
 use super::under_replicated::{Version, stored_version};
 
 /// The acknowledged writes by key and value. If a write was retried, its last call is used.
@@ -28,7 +27,7 @@ fn acknowledged_writes<'a>(
 }
 
 pub(super) fn find_losses(facts: &EvaluationContext<'_>) -> Vec<Loss> {
-    let stores = quorum_stores(facts.plan);
+    let stores = facts.plan.quorum_stores();
     let store_losses = |(store, _)| {
         let mut losses = erased_writes(facts, store);
         for loss in discarded_writes(facts, store) {
@@ -125,7 +124,7 @@ fn discarded_writes(facts: &EvaluationContext<'_>, store: &NodeShape) -> Vec<Los
 /// The number of keys whose newest acknowledged write exists only on processes that are down at the end of the run.
 pub(crate) fn stranded_writes(facts: &EvaluationContext<'_>) -> usize {
     let is_down = |process| facts.recording.unfinished.is_unready(process);
-    let count_stranded = |(store, quorums): (&NodeShape, QuorumStore)| {
+    let count_stranded = |(store, quorums): (&NodeShape, &QuorumSettings)| {
         let writes = acknowledged_writes(facts, store);
         let mut versions_by_key: SortedMap<u32, (Version, Version)> = SortedMap::new();
         let node = facts.plan.shape.processes[store.first as usize].node.into();
@@ -137,7 +136,7 @@ pub(crate) fn stranded_writes(facts: &EvaluationContext<'_>) -> usize {
         };
         for observation in facts.observations_of(store).filter(survives) {
             let Some((key, version)) =
-                stored_version(observation).filter(|_| quorums.is_readable(&observation.what))
+                stored_version(observation).filter(|_| observation.what.is_readable(quorums))
             else {
                 continue;
             };
@@ -155,6 +154,6 @@ pub(crate) fn stranded_writes(facts: &EvaluationContext<'_>) -> usize {
             .count()
     };
     let degraded_stores =
-        quorum_stores(facts.plan).filter(|(store, _)| store.processes().any(is_down));
+        facts.plan.quorum_stores().filter(|(store, _)| store.processes().any(is_down));
     degraded_stores.map(count_stranded).sum()
 }

@@ -9,9 +9,7 @@ pub(crate) mod under_replicated;
 pub(crate) use losses::stranded_writes;
 
 use netsplit_base::summary::Polarity;
-use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::observer::{
     ChartDefinition, DisplayPriority, LossDefinition, MetricDefinition, Observer,
     VerdictDefinition, no_note,
@@ -93,20 +91,15 @@ const METRICS: [MetricDefinition; 3] = [
     },
 ];
 
-fn quorum_stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, QuorumStore)> {
-    QuorumStore::all(plan)
-}
-
 fn has_quorum_store(plan: &Plan) -> bool {
-    quorum_stores(plan).next().is_some()
+    plan.quorum_stores().next().is_some()
 }
 
 fn has_hints(plan: &Plan) -> bool {
-    quorum_stores(plan)
-        .any(|(_, store)| store.settings.spares > 0 || store.variants.coordinator_hints)
+    plan.quorum_stores().any(|(_, store)| store.spares > 0 || store.variants.coordinator_hints)
 }
 
 /// True if a store runs anti-entropy, and so guarantees convergence.
 fn has_anti_entropy(plan: &Plan) -> bool {
-    quorum_stores(plan).any(|(_, store)| store.settings.anti_entropy.is_some())
+    plan.quorum_stores().any(|(_, store)| store.anti_entropy.is_some())
 }

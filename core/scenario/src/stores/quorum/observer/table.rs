@@ -5,7 +5,6 @@ use std::ops::Range;
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -38,7 +37,7 @@ struct QuorumTable {
 
 /// The state table of a node, if it is a quorum store.
 pub(super) fn build_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
-    let ring = QuorumStore::of(plan, node as usize)?.ring();
+    let ring = plan.quorum_store(node as usize)?.ring();
     Some(Box::new(QuorumTable { node, ring }))
 }
 

@@ -10,8 +10,6 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::quorum::Ring;
 
-use super::quorum_stores;
-
 /// The version of a write: its timestamp, coordinator and unique value. Replicas order writes by this tuple.
 pub(super) type Version = (u64, u8, u32);
 
@@ -155,7 +153,9 @@ impl Derived for AllReplicaVersions {
             versions
         };
         Self(
-            quorum_stores(facts.plan)
+            facts
+                .plan
+                .quorum_stores()
                 .map(|(store, quorums)| store_versions(store, quorums.ring()))
                 .collect(),
         )

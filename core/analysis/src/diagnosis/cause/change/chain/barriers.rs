@@ -1,7 +1,7 @@
 //! The clause for the root of a chain: its state, and the safeguard whose absence lets it through.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{QuorumStore, settings_at};
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::RouteSettings;
 use netsplit_engine::vocabulary::Outcome;
@@ -40,8 +40,8 @@ impl Profile {
         if cause.mechanism.lacks_replicas()
             && let Some((outages, total)) = self.usual_outages(cause.place, witnesses)
         {
-            let is_ring = QuorumStore::of(&self.plan, node.into())
-                .is_some_and(|store| store.ring().is_sharded());
+            let is_ring =
+                self.plan.quorum_store(node.into()).is_some_and(|store| store.ring().is_sharded());
             let is_paused = outages.contains(&Delay::Pause);
             return Some(words::lost_quorum(
                 (cause.mechanism, at),

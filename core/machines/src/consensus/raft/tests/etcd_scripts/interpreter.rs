@@ -148,12 +148,12 @@ impl Interpreter {
             check_quorum: option("checkquorum=").is_some(),
             in_flight: number("inflight=").map_or(u32::MAX, |limit| limit as u32),
             learners: false,
+            announce_commits: true,
+            ignore_candidates: option("checkquorum=").is_some(),
             ..Parameters::default()
         };
         let me = self.nodes.len() as u32;
-        let mut replica = Replica::recover(me, voters, parameters, durable, &mut Vec::new())
-            .with_commit_announcements();
-        replica.ignores_candidates = parameters.check_quorum;
+        let replica = Replica::recover(me, voters, parameters, durable, &mut Vec::new());
         self.nodes.push(Node { replica, now: Instant::ZERO, ready: Vec::new() });
     }
 

@@ -24,7 +24,11 @@ pub(super) fn log_position(term: Term, index: u64) -> Position {
     Position { term, index }
 }
 
-fn follower_with_parameters(term: Term, terms: &[Term], parameters: Parameters) -> Replica {
+pub(super) fn follower_with_parameters(
+    term: Term,
+    terms: &[Term],
+    parameters: Parameters,
+) -> Replica {
     let durable = Durable { term, voted_for: None, snapshot: None, log: log_with_terms(terms) };
     Replica::recover(0, Members::first(3), parameters, durable, &mut Vec::new())
 }
@@ -50,7 +54,7 @@ pub(super) fn leader(term: Term, terms: &[Term]) -> Replica {
     into_leader(follower(term, terms))
 }
 
-fn into_leader(replica: Replica) -> Replica {
+pub(super) fn into_leader(replica: Replica) -> Replica {
     let mut replica = into_candidate(replica);
     let vote = RaftMessage::RequestVoteReply { term: replica.term(), granted: true };
     step(&mut replica, received_from(1, vote));
