@@ -12,6 +12,7 @@ use netsplit_core::scenario::Document;
 use netsplit_core::simulation::{Progress, Simulation};
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::vocabulary::Observed;
+use netsplit_core::vocabulary::Status;
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
 use serde_json::Value;
@@ -116,7 +117,7 @@ fn check_event_conservation(
     let backlog: usize = backlog_row.map_or(0, |row| row.value.parse().expect("a number"));
     // A crashed broker keeps its events on disk, and may redeliver those whose acknowledgement was not yet durable.
     assert!(
-        broker.status != "up" || pending_deliveries.len() <= backlog,
+        broker.status != Status::Up || pending_deliveries.len() <= backlog,
         "architecture {seed}: {} events have not come to an end, and the broker has {backlog}",
         pending_deliveries.len()
     );

@@ -110,7 +110,7 @@ impl Baseline {
         let topology = &self.summary.topology;
         let mut processes = topology.processes.iter().zip(&frame.processes);
         processes.all(|(process, state)| {
-            topology.nodes[process.node as usize].name != node || state.status == Status::Up.word()
+            topology.nodes[process.node as usize].name != node || state.status == Status::Up
         })
     }
 

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::panel::Mark;
+use crate::panel::{Mark, Tone};
+use crate::status::Status;
 
 /// A snapshot of the simulated system at one instant: its processes, traffic and active faults.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -26,8 +27,8 @@ pub struct Frame {
 /// A snapshot of one process's status and load.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct ProcessFrame {
-    /// Status label, such as `up`, `paused`, `crashed` or `host down`.
-    pub status: String,
+    /// Whether the process runs, and if not, why.
+    pub status: Status,
     /// Number of running requests.
     pub busy: u32,
     /// Number of queued requests.
@@ -96,8 +97,8 @@ pub struct InFlightMessage {
     pub link: u32,
     /// Fraction of the link travelled, from 0 to 1.
     pub progress: f64,
-    /// Message type, such as `read`, `write`, `success` or `failure`.
-    pub kind: String,
+    /// [`Tone::Good`] for a response that reports success, [`Tone::Bad`] for one that reports failure, and otherwise [`Tone::Plain`].
+    pub tone: Tone,
     /// ID of the client request that the message belongs to; `u32::MAX` if it belongs to no request.
     pub request: u32,
     /// Number of the call attempt that the message belongs to, starting at 1.

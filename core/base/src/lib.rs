@@ -42,6 +42,7 @@ pub mod params;
 pub mod random;
 mod result_names;
 pub mod sort;
+pub mod status;
 pub mod summary;
 pub mod time;
 pub mod topology;

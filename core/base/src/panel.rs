@@ -17,15 +17,40 @@ pub enum Tone {
     Bad,
 }
 
+/// A state that a frame marks on a process or a call.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Badge {
+    /// The process leads its replicas.
+    Leader,
+    /// The process runs a new version.
+    NewVersion,
+    /// The process stores no data, such as a failover monitor.
+    Auxiliary,
+    /// The call's circuit breaker is open.
+    BreakerOpen,
+    /// The call's circuit breaker admits only probes.
+    BreakerHalfOpen,
+    /// The call retries failed attempts.
+    Retrying,
+}
+
 /// A status badge on a process or an edge of the diagram, such as for a leader or an open breaker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Mark {
-    /// The badge's label: one or two letters.
-    pub letter: String,
+    /// The states that the mark stands for.
+    pub badges: Vec<Badge>,
     /// Short description of the badge, such as `leader of term 3`.
     pub says: String,
     /// Status category, which determines the badge's style.
     pub tone: Tone,
+}
+
+impl Mark {
+    /// True if the mark stands for this state, among any others.
+    pub fn has(&self, badge: Badge) -> bool {
+        self.badges.contains(&badge)
+    }
 }
 
 /// A table of protocol state at one instant, such as replica logs, stored versions or saga steps.

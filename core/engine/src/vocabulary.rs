@@ -57,14 +57,13 @@ mod connections;
 mod health;
 mod outcomes;
 mod reports;
-mod status;
 
 pub use breakers::{BreakerState, Cause, Feedback};
 pub use connections::{ConnectionChange, CrashCause, EndpointChange, StartupChange};
 pub use health::HealthChange;
+pub use netsplit_base::status::Status;
 pub use outcomes::Outcome;
 pub use reports::{ReplicaRole, ReportName};
-pub use status::Status;
 
 words! {
     /// Kind of a message.

@@ -1,6 +1,5 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
-pub use crate::badge::Badge;
 pub use crate::censoring::{
     bound_prefix, has_lower_bound, is_lower_bound, measurement_note, value_text,
 };

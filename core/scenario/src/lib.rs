@@ -23,7 +23,6 @@
 
 #[doc(hidden)]
 pub mod assumptions;
-mod badge;
 mod cause;
 mod censoring;
 mod challenge;

@@ -1,6 +1,7 @@
 //! The descriptions of the diagram for screen readers and tooltips.
 
 use netsplit_base::frame::{Frame, ProcessFrame, RouteFrame};
+use netsplit_base::status::Status;
 use netsplit_base::topology::{NodeShape, RouteShape, Topology};
 use netsplit_base::unit::Unit;
 use netsplit_replay::internal::drawing::Drawing;
@@ -37,9 +38,9 @@ pub(super) fn describe_nodes(topology: &Topology, frame: &Frame) -> Vec<String> 
 fn describe_node(topology: &Topology, frame: &Frame, index: usize, has_zones: bool) -> String {
     let node = &topology.nodes[index];
     let states = frame.processes.iter().skip(node.first as usize).take(node.members() as usize);
-    let absent = states.clone().filter(|state| state.status == "absent").count();
+    let absent = states.clone().filter(|state| state.status == Status::Absent).count();
     let count = node.members() as usize - absent;
-    let running = states.clone().filter(|state| state.status == "up");
+    let running = states.clone().filter(|state| state.status == Status::Up);
     let up = running.clone().count();
     let label = if node.label == node.name { String::new() } else { name(&node.label) };
     let mut parts =
@@ -76,7 +77,7 @@ fn zones_text(topology: &Topology, node: &NodeShape) -> Option<String> {
 
 pub(super) fn describe_process(topology: &Topology, index: usize, state: &ProcessFrame) -> String {
     let process = &topology.processes[index];
-    let mut parts = vec![name(&process.label), name(&state.status)];
+    let mut parts = vec![name(&process.label), name(state.status.word())];
     parts.extend(
         ratio_text(state.utilisation, "busy")
             .or((state.busy > 0).then(|| format!("{} in progress", state.busy))),

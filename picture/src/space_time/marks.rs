@@ -2,6 +2,7 @@
 
 use netsplit_analysis::views::{ProcessEvent, StatusSpan};
 use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
 
 use super::Painter;
 use crate::geometry::{Point, Rect};
@@ -31,15 +32,16 @@ impl Painter<'_> {
         }
         let rect =
             Rect::new(from, y - STATUS_BAR_HEIGHT / 2.0, (to - from).max(2.0), STATUS_BAR_HEIGHT);
-        let class = match status.status.as_str() {
-            "paused" => "p-out-paused",
+        let class = match status.status {
+            Status::Paused => "p-out-paused",
             _ => "p-out",
         };
-        let title = format!("{}, from {:.3} s to {:.3} s", status.status, status.from, status.to);
+        let word = status.status.word();
+        let title = format!("{word}, from {:.3} s to {:.3} s", status.from, status.to);
         let mut elements = vec![Element::rect(class, rect, 2.0).titled(title)];
-        if Face::Small.width(&status.status) + 10.0 <= rect.width {
+        if Face::Small.width(word) + 10.0 <= rect.width {
             let at = Point::new(rect.x + 5.0, y + 3.9);
-            let text = display_text(&status.status, 20);
+            let text = display_text(word, 20);
             elements.push(Element::words("p-live", Face::Small, at, Anchor::Start, text));
         }
         Some(elements)

@@ -9,6 +9,7 @@ use crate::samples::system::{Rng, SystemBuilder};
 use crate::samples::systems;
 use netsplit_core::frame::Frame;
 use netsplit_core::topology::{RouteShape, Topology};
+use netsplit_core::vocabulary::Status;
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::geometry::{Point, Rect};
 use netsplit_picture::layout::{Direction, Layout, Wire};
@@ -44,8 +45,14 @@ fn random_system(seed: u64) -> SystemBuilder {
         }
     }
     for process in 0..system.topology.processes.len() {
-        let status =
-            ["up", "up", "paused", "crashed", "host down", "?"][rng.next_below(6) as usize];
+        let status = [
+            Status::Up,
+            Status::Up,
+            Status::Paused,
+            Status::Crashed,
+            Status::HostDown,
+            Status::Terminating,
+        ][rng.next_below(6) as usize];
         system = system.with_status(process, status);
         system.frame.processes[process].queued = rng.next_below(100_000) as u32;
     }

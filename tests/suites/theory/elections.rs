@@ -3,6 +3,7 @@
 //! The paper gives numbers for only a few curves, but shows their order: elections are faster when timeouts are more random, and when they are shorter
 //! (Ongaro and Ousterhout 2014, section 9.3).
 
+use netsplit_core::panel::Badge;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::time::Instant;
@@ -81,7 +82,7 @@ fn followers_have_distinct_log_lengths_when_the_leader_crashes() {
             assert_eq!(leader, rest[0]);
             assert!(rest.is_sorted_by(|length, next| length > next), "{lengths:?}");
             let mark = frame.processes[0].mark.as_ref();
-            assert!(mark.is_some_and(|mark| mark.letter == "L"));
+            assert!(mark.is_some_and(|mark| mark.badges == [Badge::Leader]));
         }
     }
 }

@@ -162,7 +162,7 @@ fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let process_snapshots = topology.processes.iter().zip(&frame.processes);
     for (shape, process) in process_snapshots.skip(first_process).take(node.replicas as usize) {
         let status =
-            format!("{}, {} busy, {} queued", process.status, process.busy, process.queued);
+            format!("{}, {} busy, {} queued", process.status.word(), process.busy, process.queued);
         rows.push((shape.label.clone(), status));
     }
     if let Some(summary) = summary.nodes.iter().find(|summary| summary.node == node.name) {
@@ -191,7 +191,7 @@ fn process_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
         return (None, Vec::new());
     };
     let mut rows = vec![
-        row("status", process.status.clone()),
+        row("status", process.status.word().to_owned()),
         row("zone", shape.zone.clone()),
         row("requests in progress", process.busy.to_string()),
         row("requests queued", process.queued.to_string()),

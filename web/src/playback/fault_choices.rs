@@ -1,5 +1,6 @@
 //! The fault menu's choices that depend on the run: losing a message, crashing its receiver, partitioning a pair of replicas, and ending a fault.
 
+use netsplit_base::status::Status;
 use netsplit_base::time::Span;
 use netsplit_replay::internal::drawing::{self, Delivery, Drawing, Message};
 use netsplit_session::internal::{MessageTiming, seen_with_faults};
@@ -150,7 +151,7 @@ pub(super) fn pair_partition_row(
 /// cannot undo another fault.
 pub(super) fn recovery_rows(run: &DisplayedRun, part: &str) -> Vec<MenuRow> {
     let faults = FaultList::of(&run.design);
-    let is_up = run.process_status(part) == Some("up") || part.contains("->");
+    let is_up = run.process_status(part) == Some(Status::Up) || part.contains("->");
     let end_faults = |settings| Intervention {
         edit: EditCommand::Change(settings),
         cursor: run.cursor,

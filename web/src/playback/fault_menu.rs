@@ -1,6 +1,7 @@
 //! Opens the dock of the process, connection or message that the user has clicked in a figure.
 
 use netsplit_base::frame::Frame;
+use netsplit_base::status::Status;
 use netsplit_base::summary::Summary;
 use netsplit_model::figures::Figure;
 use netsplit_replay::internal::drawing::Message;
@@ -140,9 +141,9 @@ impl DisplayedRun {
     }
 
     /// The status of a process; `None` for other parts.
-    pub(super) fn process_status(&self, part: &str) -> Option<&str> {
+    pub(super) fn process_status(&self, part: &str) -> Option<Status> {
         let mut processes = self.summary.topology.processes.iter().zip(&self.frame.processes);
         let (_, snapshot) = processes.find(|(process, _)| process.name == part)?;
-        Some(&snapshot.status)
+        Some(snapshot.status)
     }
 }

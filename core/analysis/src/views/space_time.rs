@@ -133,8 +133,8 @@ pub struct StatusSpan {
     pub from: f64,
     /// End, in seconds.
     pub to: f64,
-    /// The process's status, such as `crashed`, `paused` or `host down`.
-    pub status: String,
+    /// The process's status.
+    pub status: Status,
 }
 
 /// The selected event or message, with its causes and effects over the whole run.
@@ -343,12 +343,7 @@ impl Viewer {
         for (process, at, status) in changes.rev() {
             let until = std::mem::replace(&mut next_change[process as usize], at);
             if !matches!(status, Status::Up | Status::Absent) && at <= to && until >= from {
-                spans.push(StatusSpan {
-                    process,
-                    from: at.as_secs(),
-                    to: until.as_secs(),
-                    status: status.word().to_owned(),
-                });
+                spans.push(StatusSpan { process, from: at.as_secs(), to: until.as_secs(), status });
             }
         }
         spans.reverse();

@@ -18,11 +18,11 @@ use netsplit_base::frame::{Frame, InFlightMessage, ProcessFrame, RouteFrame};
 use netsplit_base::panel::{Mark, StateTable, Tone};
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::message_name;
 use netsplit_engine::kernel::Conditions;
 use netsplit_engine::observer::{FlightState, NodeTable, RunSnapshot, State, TimeAxis, ratio};
 use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::MessageKind;
 
 use crate::figures::architecture::highlight::Highlight;
 use crate::figures::causes::{CauseIndex, RequestCause};
@@ -216,7 +216,7 @@ impl Replay {
                 .flights
                 .iter()
                 .filter(|flight| flight.arrives > at)
-                .map(|flight| flight_at(moment.plan, flight, at))
+                .map(|flight| flight_at(flight, at))
                 .collect(),
             faults: (0..state.active.len() as u32)
                 .filter(|fault| state.active[*fault as usize])
@@ -310,14 +310,14 @@ fn process_frame(moment: &RunSnapshot<'_>, process: u32) -> ProcessFrame {
     let rows = evaluation::all().flat_map(|observer| observer.rows);
     let marks = evaluation::all().flat_map(|observer| observer.marks);
     ProcessFrame {
-        status: spares::shown_status(moment, process).word().to_owned(),
+        status: spares::shown_status(moment, process),
         busy: state.busy,
         queued: state.queued,
         utilisation: utilisation(moment, process),
         rows: rows.flat_map(|rows| rows(moment, process)).collect(),
         mark: marks
             .filter_map(|mark| mark(moment, process))
-            .reduce(|first, second| merge_marks(first, &second)),
+            .reduce(|first, second| merge_marks(&first, &second)),
         impairments: impairment::of_process(&moment.conditions.processes[process as usize]),
     }
 }
@@ -337,7 +337,7 @@ pub(crate) fn utilisation(moment: &RunSnapshot<'_>, process: u32) -> f64 {
 }
 
 /// Combines two badges of a process, keeping the worse tone.
-fn merge_marks(first: Mark, second: &Mark) -> Mark {
+fn merge_marks(first: &Mark, second: &Mark) -> Mark {
     let severity = |tone: Tone| match tone {
         Tone::Plain => 0,
         Tone::Good => 1,
@@ -345,20 +345,24 @@ fn merge_marks(first: Mark, second: &Mark) -> Mark {
         Tone::Bad => 3,
     };
     Mark {
-        letter: first.letter + &second.letter,
+        badges: [&*first.badges, &second.badges].concat(),
         says: format!("{}, {}", first.says, second.says),
         tone: if severity(first.tone) < severity(second.tone) { second.tone } else { first.tone },
     }
 }
 
 /// A message in flight at a moment.
-fn flight_at(plan: &Plan, flight: &FlightState, at: Instant) -> InFlightMessage {
+fn flight_at(flight: &FlightState, at: Instant) -> InFlightMessage {
     let elapsed = (at - flight.sent).0 as f64;
     let transit_nanos = (flight.arrives - flight.sent).0 as f64;
     InFlightMessage {
         link: flight.link,
         progress: if transit_nanos > 0.0 { (elapsed / transit_nanos).clamp(0.0, 1.0) } else { 1.0 },
-        kind: message_name(&plan.shape, flight.link, flight.kind).to_owned(),
+        tone: match flight.kind {
+            MessageKind::Success | MessageKind::Acted | MessageKind::Compensated => Tone::Good,
+            MessageKind::Failure | MessageKind::Refused => Tone::Bad,
+            _ => Tone::Plain,
+        },
         request: flight.request,
         attempt: flight.attempt,
     }

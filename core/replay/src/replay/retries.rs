@@ -1,12 +1,11 @@
 //! Counts retries and hedges. A client sends a request, and each call of that request makes one or more attempts.
 
-use netsplit_base::panel::{Mark, Tone};
+use netsplit_base::panel::{Badge, Mark, Tone};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::MessageKind;
-use netsplit_scenario::internal::Badge;
 
 /// Whether a call's additional attempts are retries or hedges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -104,6 +103,6 @@ impl RetryWindow {
         } else {
             ("retrying", Tone::Plain)
         };
-        Some(Mark { letter: Badge::Retrying.letter().into(), says: says.to_owned(), tone })
+        Some(Mark { badges: vec![Badge::Retrying], says: says.to_owned(), tone })
     }
 }

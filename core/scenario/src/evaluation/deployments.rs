@@ -1,6 +1,6 @@
 //! Metrics, charts and log lines of autoscaling, rollouts and graceful shutdown.
 
-use netsplit_base::panel::{Mark, Tone};
+use netsplit_base::panel::{Badge, Mark, Tone};
 use netsplit_base::params::Path;
 use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
@@ -14,7 +14,6 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed, ReportName, Status};
 
 use super::replica_counts::{ReplicaCounts, StepSeries};
-use crate::badge::Badge;
 use crate::censoring::censoring_time;
 
 /// Services whose replicas change during the run.
@@ -303,7 +302,7 @@ fn log_line(_: &EvaluationContext<'_>, observation: &Observation) -> Option<(Str
 fn version_mark(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {
     let version = moment.report(process, ReportName::Version)?;
     (version > 1 && moment.status(process) != Status::Absent).then(|| Mark {
-        letter: Badge::NewVersion.letter().into(),
+        badges: vec![Badge::NewVersion],
         says: format!("new version (version {version})"),
         tone: Tone::Plain,
     })

@@ -1,7 +1,7 @@
 //! Displays the fault status of processes and the state that their drivers report.
 
 use netsplit_base::frame::Row;
-use netsplit_base::panel::{Mark, Tone};
+use netsplit_base::panel::{Badge, Mark, Tone};
 use netsplit_engine::observer::{Observer, RunSnapshot};
 use netsplit_engine::vocabulary::{ReportName, Status};
 
@@ -21,7 +21,7 @@ fn auxiliary_badge(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {
         "stores no data"
     };
     (is_auxiliary && moment.status(process) == Status::Up).then(|| Mark {
-        letter: node.auxiliaries.letter().to_ascii_uppercase(),
+        badges: vec![Badge::Auxiliary],
         says: format!("{}: {description}", node.auxiliaries.role),
         tone: Tone::Plain,
     })

@@ -6,6 +6,7 @@ use netsplit_core::views::{
     Bar, CausalRelation, CausalSelection, DeliveryStatus, Lane, MessageArrow, Operations,
     ProcessEvent, SpaceTime, StatusSpan,
 };
+use netsplit_core::vocabulary::Status;
 use netsplit_picture::operations::{self, Highlight};
 use netsplit_picture::scene::Scene;
 use netsplit_picture::time_range::TimeRangeOptions;
@@ -171,16 +172,11 @@ pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
 
 /// Three status spans: one that began before the time range, one within it, and one that has ended.
 fn status_spans() -> Vec<StatusSpan> {
-    let status = |process, from, to, status: &str| StatusSpan {
-        process,
-        from,
-        to,
-        status: status.to_owned(),
-    };
+    let status = |process, from, to, status| StatusSpan { process, from, to, status };
     vec![
-        status(2, 8.0, 12.5, "crashed"),
-        status(3, 12.55, 12.57, "paused"),
-        status(4, 1.0, 2.0, "crashed"),
+        status(2, 8.0, 12.5, Status::Crashed),
+        status(3, 12.55, 12.57, Status::Paused),
+        status(4, 1.0, 2.0, Status::Crashed),
     ]
 }
 

@@ -1,9 +1,11 @@
 //! A builder and a random number generator for synthetic systems.
 
 use netsplit_core::frame::{Frame, Impairment, InFlightMessage, Kind, ProcessFrame, RouteFrame};
+use netsplit_core::panel::Tone;
 use netsplit_core::topology::{
     Auxiliaries, LinkShape, NodeShape, ProcessShape, RouteShape, Topology,
 };
+use netsplit_core::vocabulary::Status;
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_picture::scene::Scene;
@@ -65,7 +67,7 @@ impl SystemBuilder {
             let busy = (first_process + replica * 3) % 9;
             let has_thread_limit = kind != "client" && kind != "balancer";
             self.frame.processes.push(ProcessFrame {
-                status: "up".to_owned(),
+                status: Status::Up,
                 busy: if has_thread_limit { busy } else { 0 },
                 queued: if has_thread_limit && busy == 8 { 3 } else { 0 },
                 utilisation: if has_thread_limit { f64::from(busy) / 8.0 } else { 0.0 },
@@ -107,8 +109,8 @@ impl SystemBuilder {
     }
 
     /// Sets the status of a process.
-    pub(crate) fn with_status(mut self, process: usize, status: &str) -> Self {
-        status.clone_into(&mut self.frame.processes[process].status);
+    pub(crate) fn with_status(mut self, process: usize, status: Status) -> Self {
+        self.frame.processes[process].status = status;
         self
     }
 
@@ -137,15 +139,15 @@ impl SystemBuilder {
         let mut rng = Rng(7);
         for request in 0..count {
             let link = rng.next_below(self.topology.links.len() as u64) as u32;
-            let kind = if link.is_multiple_of(2) {
-                ["read", "write", "read"][rng.next_below(3) as usize]
+            let tone = if link.is_multiple_of(2) {
+                Tone::Plain
             } else {
-                ["success", "success", "success", "failure"][rng.next_below(4) as usize]
+                [Tone::Good, Tone::Good, Tone::Good, Tone::Bad][rng.next_below(4) as usize]
             };
             self.frame.messages.push(InFlightMessage {
                 link,
                 progress: rng.next_fraction(),
-                kind: kind.to_owned(),
+                tone,
                 request,
                 attempt: 1,
             });

@@ -1,7 +1,8 @@
 //! Synthetic systems for the diagram tests.
 
 use netsplit_core::frame::{Impairment, Kind};
-use netsplit_core::panel::{Mark, Tone};
+use netsplit_core::panel::{Badge, Mark, Tone};
+use netsplit_core::vocabulary::Status;
 
 use super::system::{Rng, SystemBuilder};
 
@@ -33,12 +34,12 @@ pub(crate) fn chain_with_faults() -> SystemBuilder {
         .with_call(2, 4, 98.5)
         .with_call(2, 5, 0.4)
         .with_messages(40)
-        .with_status(3, "paused")
-        .with_status(4, "crashed")
-        .with_status(5, "host down")
-        .with_status(8, "crashed")
-        .with_status(9, "host down")
-        .with_status(10, "host down");
+        .with_status(3, Status::Paused)
+        .with_status(4, Status::Crashed)
+        .with_status(5, Status::HostDown)
+        .with_status(8, Status::Crashed)
+        .with_status(9, Status::HostDown)
+        .with_status(10, Status::HostDown);
     system.frame.routes[0].failed = 0.124;
     system.frame.routes[2].cut = 0.5;
     system.frame.routes[3].failed = 1.0;
@@ -51,13 +52,12 @@ pub(crate) fn chain_with_faults() -> SystemBuilder {
     system.frame.routes[0]
         .impairments
         .push(Impairment { kind: Kind::Lossy, says: "5 % of transmissions are lost".to_owned() });
-    let mark = |letter: &str, says: &str, tone| {
-        Some(Mark { letter: letter.to_owned(), says: says.to_owned(), tone })
-    };
-    system.frame.processes[2].mark = mark("L", "leader of term 3", Tone::Good);
-    system.frame.processes[6].mark = mark("S", "stands by", Tone::Plain);
-    system.frame.routes[3].mark = mark("O", "2 of 4 breakers open", Tone::Bad);
-    system.frame.routes[1].mark = mark("H", "breaker half open", Tone::Busy);
+    let mark =
+        |badge, says: &str, tone| Some(Mark { badges: vec![badge], says: says.to_owned(), tone });
+    system.frame.processes[2].mark = mark(Badge::Leader, "leader of term 3", Tone::Good);
+    system.frame.processes[6].mark = mark(Badge::Auxiliary, "stands by", Tone::Plain);
+    system.frame.routes[3].mark = mark(Badge::BreakerOpen, "2 of 4 breakers open", Tone::Bad);
+    system.frame.routes[1].mark = mark(Badge::BreakerHalfOpen, "breaker half open", Tone::Busy);
     system
 }
 
@@ -125,7 +125,9 @@ pub(crate) fn many_replicas(replicas: u32) -> SystemBuilder {
         .with_call(0, 1, 20_000.0)
         .with_call(1, 2, 41_234.0)
         .with_messages(300);
-    for (process, status) in [(4, "crashed"), (9, "paused"), (17, "host down"), (30, "crashed")] {
+    for (process, status) in
+        [(4, Status::Crashed), (9, Status::Paused), (17, Status::HostDown), (30, Status::Crashed)]
+    {
         system = system.with_status(process, status);
     }
     system

@@ -1,5 +1,6 @@
 //! Tests that metrics treat the measurement window, failed requests and unfinished requests as documented.
 
+use netsplit_base::panel::Badge;
 use netsplit_base::summary::{Chart, NodeSummary};
 use netsplit_base::time::Instant;
 use netsplit_replay::replay::Replay;
@@ -195,7 +196,7 @@ fn a_slow_process_shows_both_its_impairment_and_its_role_badge() {
     let [slow_process] = &impaired_processes(5.1)[..] else {
         panic!("one process is slow");
     };
-    assert_eq!(slow_process.mark.as_ref().map(|mark| mark.letter.as_str()), Some("L"));
+    assert_eq!(slow_process.mark.as_ref().map(|mark| &*mark.badges), Some(&[Badge::Leader][..]));
     assert!(
         slow_process.impairments[0].says.contains("8x as long"),
         "{:?}",

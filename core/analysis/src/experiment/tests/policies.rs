@@ -1,5 +1,6 @@
 //! Tests that each call policy changes the expected metrics by the expected amount.
 
+use netsplit_base::panel::Badge;
 use netsplit_base::summary::{CheckOutcome, RouteSummary};
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
@@ -268,7 +269,7 @@ fn breaker_states_appear_in_the_views() {
     let route_index = run.summary.routes.iter().position(|route| route.route == "a->b").unwrap();
     assert_eq!(frame(5.0).routes[route_index].mark, None);
     let mark = frame(20.0).routes[route_index].mark.clone().expect("it is open");
-    assert_eq!((mark.letter.as_str(), mark.says.as_str()), ("O", "breaker open"));
+    assert_eq!((mark.badges, mark.says.as_str()), (vec![Badge::BreakerOpen], "breaker open"));
     let row = frame(20.0).processes[0].rows.iter().find(|row| row.label == "breaker to b").cloned();
     assert_eq!(row.map(|row| row.value), Some("open".to_owned()));
 }

@@ -1,5 +1,6 @@
 //! Tests which faults a quorum store survives, and when it is linearizable.
 
+use netsplit_base::panel::Badge;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
@@ -200,12 +201,13 @@ fn coordinators_serve_calls_and_store_no_data() {
     let at = netsplit_base::time::Instant::from_secs(4.0);
     assert_eq!(replay.state_tables(at, 0)[0].rows.len(), 4);
     let frame = replay.frame(at);
-    let marks = frame
-        .processes
-        .iter()
-        .map(|process| process.mark.as_ref().map(|mark| mark.letter.as_str()));
+    let marks =
+        frame.processes.iter().map(|process| process.mark.as_ref().map(|mark| &*mark.badges));
     let marks: Vec<_> = marks.collect();
-    assert_eq!(marks[..5], [None, None, None, Some("C"), Some("C")]);
+    assert_eq!(
+        marks[..5],
+        [None, None, None, Some(&[Badge::Auxiliary][..]), Some(&[Badge::Auxiliary][..])]
+    );
 }
 
 #[test]

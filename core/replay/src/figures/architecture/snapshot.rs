@@ -1,11 +1,10 @@
 //! The architecture diagram: the cards and wires of a whole topology, with the state that a [`Frame`] holds.
 
-use netsplit_base::frame::{Frame, Impairment, InFlightMessage, Kind, ProcessFrame, RouteFrame};
-use netsplit_base::panel::{Mark, Tone};
+use netsplit_base::frame::{Frame, Impairment, InFlightMessage, Kind, RouteFrame};
+use netsplit_base::panel::{Badge, Mark, Tone};
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
-use netsplit_engine::vocabulary::{MessageKind, Status};
-use netsplit_scenario::internal::Badge;
+use netsplit_engine::vocabulary::Status;
 
 use super::annotate::{Annotator, ReplicaState};
 use super::blueprint::Blueprint;
@@ -125,11 +124,9 @@ impl Architecture {
         let (edge, _) = self.graph.edge_of.get(flight.link as usize)?.as_ref().or_else(opposite)?;
         let is_forward =
             self.graph.vertex_of(link.from)? == self.graph.edges[*edge as usize].caller_card();
-        let style = match kind_of(flight) {
-            Some(MessageKind::Success | MessageKind::Acted | MessageKind::Compensated) => {
-                Style::Good
-            }
-            Some(MessageKind::Failure | MessageKind::Refused) => Style::Bad,
+        let style = match flight.tone {
+            Tone::Good => Style::Good,
+            Tone::Bad => Style::Bad,
             _ if flight.request == u32::MAX => Style::Network,
             _ if flight.attempt > 1 => Style::Repeat,
             _ => Style::Active,
@@ -181,7 +178,7 @@ impl<'a> FrameState<'a> {
             .processes
             .iter()
             .filter_map(|process| self.frame.processes.get(*process as usize));
-        let running = states.clone().filter(|state| status_of(state) == Status::Up);
+        let running = states.clone().filter(|state| state.status == Status::Up);
         let utilisation = running.clone().map(|state| state.utilisation).sum::<f64>()
             / running.count().max(1) as f64;
         let queued = states.clone().map(|state| state.queued).fold(0, u32::saturating_add);
@@ -196,10 +193,10 @@ impl<'a> FrameState<'a> {
 
     fn replica(&self, process: u32) -> Option<ReplicaState> {
         let state = self.frame.processes.get(process as usize);
-        let running = state.filter(|state| status_of(state) == Status::Up);
+        let running = state.filter(|state| state.status == Status::Up);
         let mark = state.and_then(|state| state.mark.as_ref());
         let version = mark
-            .filter(|mark| Badge::NewVersion.is_in(mark))
+            .filter(|mark| mark.has(Badge::NewVersion))
             .map(|_| Style::Network.label("new version"));
         Some(ReplicaState {
             health: self.health(process)?,
@@ -213,23 +210,23 @@ impl<'a> FrameState<'a> {
     /// The health of a process; `None` if it does not exist at the moment.
     fn health(&self, process: u32) -> Option<Health> {
         let state = self.frame.processes.get(process as usize);
-        let status = state.map_or(Status::Up, status_of);
+        let status = state.map_or(Status::Up, |state| state.status);
         (status != Status::Absent).then(|| Health {
             style: self.fault(process).map_or(Style::Good, |label| label.style),
             is_down: matches!(status, Status::Crashed | Status::HostDown),
             is_cut_off: self.partition.cuts_off(process),
             leads: state
                 .and_then(|state| state.mark.as_ref())
-                .is_some_and(|mark| Badge::Leader.is_in(mark)),
+                .is_some_and(|mark| mark.has(Badge::Leader)),
         })
     }
 
     /// The fault of a process.
     fn fault(&self, process: u32) -> Option<Label> {
         let state = self.frame.processes.get(process as usize)?;
-        let mut label = match status_of(state) {
-            Status::Crashed | Status::HostDown => Style::Bad.label(&state.status),
-            Status::Paused | Status::Starting => Style::Waiting.label(&state.status),
+        let mut label = match state.status {
+            Status::Crashed | Status::HostDown => Style::Bad.label(state.status.word()),
+            Status::Paused | Status::Starting => Style::Waiting.label(state.status.word()),
             Status::Up | Status::Terminating | Status::Absent => {
                 impairment_label(&state.impairments)?
             }
@@ -239,16 +236,6 @@ impl<'a> FrameState<'a> {
         }
         Some(label)
     }
-}
-
-// The released `Frame` holds a status and a message kind as words. Only these two functions read them.
-
-fn status_of(process: &ProcessFrame) -> Status {
-    Status::ALL.into_iter().find(|status| status.word() == process.status).unwrap_or(Status::Up)
-}
-
-fn kind_of(message: &InFlightMessage) -> Option<MessageKind> {
-    MessageKind::ALL.into_iter().find(|kind| kind.word() == message.kind)
 }
 
 fn impairment_label(impairments: &[Impairment]) -> Option<Label> {
@@ -264,14 +251,12 @@ fn call_state(state: &RouteFrame) -> Label {
     let tripped_breaker = state
         .mark
         .as_ref()
-        .filter(|mark| Badge::BreakerOpen.is_in(mark) || Badge::BreakerHalfOpen.is_in(mark));
-    let hides_failures = |mark: &Mark| Badge::Retrying.is_in(mark) && mark.tone == Tone::Busy;
+        .filter(|mark| mark.has(Badge::BreakerOpen) || mark.has(Badge::BreakerHalfOpen));
+    let hides_failures = |mark: &Mark| mark.has(Badge::Retrying) && mark.tone == Tone::Busy;
     let failed = format!("{:.0} %", state.failed * 100.0);
     let is_failing = state.failed >= NOTABLE_FAILURES;
     match tripped_breaker {
-        Some(mark) if Badge::BreakerHalfOpen.is_in(mark) => {
-            Style::Waiting.label("breaker half-open")
-        }
+        Some(mark) if mark.has(Badge::BreakerHalfOpen) => Style::Waiting.label("breaker half-open"),
         Some(_) => Style::Bad.label("breaker open"),
         None if state.cut >= 1.0 => Style::Bad.label(""),
         None if state.cut > 0.0 => Style::Bad.label("partly partitioned"),

@@ -1,7 +1,6 @@
 //! Log lines for the role changes of replicas, and the leader's badge.
 
-use crate::badge::Badge;
-use netsplit_base::panel::{Mark, Tone};
+use netsplit_base::panel::{Badge, Mark, Tone};
 use netsplit_engine::observer::{EvaluationContext, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
@@ -12,7 +11,7 @@ pub(super) fn leader_badge(moment: &RunSnapshot<'_>, process: u32) -> Option<Mar
     let is_leader = moment.report(process, ReportName::Role) == Some(ReplicaRole::Leader as u64);
     let term = moment.report(process, ReportName::Term).unwrap_or_default();
     (is_leader && moment.status(process) == Status::Up).then(|| Mark {
-        letter: Badge::Leader.letter().into(),
+        badges: vec![Badge::Leader],
         says: format!("leader of {} {term}", epoch_name(moment.plan, process)),
         tone: Tone::Good,
     })

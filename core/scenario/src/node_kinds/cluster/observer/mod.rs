@@ -3,7 +3,7 @@
 mod fold;
 mod statuses;
 
-use netsplit_base::panel::{Mark, StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::panel::{Badge, Mark, StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::summary::{Evidence, Line, Polarity};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
@@ -16,7 +16,6 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReportName};
 
 use super::plan::Settings;
-use crate::badge::Badge;
 use crate::censoring::censoring_time;
 use fold::{Crash, DetectionHistories, MemberState};
 
@@ -301,7 +300,7 @@ fn leader_badge(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {
     let leader = moment.report(process, ReportName::Leader)?;
     let is_up = moment.condition(process).is_running();
     (is_up && leader == u64::from(replica) + 1).then(|| Mark {
-        letter: Badge::Leader.letter().into(),
+        badges: vec![Badge::Leader],
         says: "acts as leader".to_owned(),
         tone: Tone::Good,
     })

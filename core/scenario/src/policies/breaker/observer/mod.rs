@@ -4,9 +4,8 @@
 pub(crate) mod rules;
 mod timeline;
 
-use crate::badge::Badge;
 use netsplit_base::frame::Row;
-use netsplit_base::panel::{Mark, Tone};
+use netsplit_base::panel::{Badge, Mark, Tone};
 use netsplit_engine::observer::{
     EvaluationContext, Observer, RunSnapshot, TimelineDefinition, VerdictDefinition,
 };
@@ -55,12 +54,12 @@ fn route_badge(moment: &RunSnapshot<'_>, route: u32) -> Option<Mark> {
     match (open, half_open) {
         (0, 0) => None,
         (0, half_open) => Some(Mark {
-            letter: Badge::BreakerHalfOpen.letter().into(),
+            badges: vec![Badge::BreakerHalfOpen],
             says: describe(half_open, "half-open"),
             tone: Tone::Busy,
         }),
         (open, _) => Some(Mark {
-            letter: Badge::BreakerOpen.letter().into(),
+            badges: vec![Badge::BreakerOpen],
             says: describe(open, "open"),
             tone: Tone::Bad,
         }),
