@@ -4,7 +4,9 @@
 
 use std::ops::Range;
 
-use serde::{Deserialize, Serialize};
+use std::fmt;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// The static structure of a simulated system: its nodes, their processes and the connections between them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -45,7 +47,7 @@ pub struct NodeShape {
     /// The node's kind, such as `client`, `balancer`, `service` or `store`.
     pub kind: String,
     /// A short configuration summary shown under the label, such as the replica count.
-    pub detail: String,
+    pub detail: Subtitle,
     /// Index of the node's first process in [`Topology::processes`].
     pub first: u32,
     /// Number of processes in the node, including auxiliary processes.
@@ -56,6 +58,54 @@ pub struct NodeShape {
     pub concurrency: Option<u32>,
     /// The node's `(column, row)` in the diagram, if the scenario specifies it.
     pub place: Option<(f64, f64)>,
+}
+
+/// The main settings of a node, in a few words. JSON holds only the text; a binary format keeps the parts.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Subtitle {
+    /// The number of processes, such as `3 replicas`, if it is stated.
+    pub processes: Option<String>,
+    /// The other facts. If the node's replicas exchange messages, the first one names their protocol.
+    pub facts: Vec<String>,
+}
+
+impl Subtitle {
+    /// Creates a subtitle from its parts.
+    pub fn new(processes: Option<String>, facts: &[&str]) -> Self {
+        Self { processes, facts: facts.iter().map(|fact| (*fact).to_owned()).collect() }
+    }
+
+    /// The number of processes, and then the other facts.
+    pub fn parts(&self) -> impl Iterator<Item = &String> {
+        self.processes.iter().chain(&self.facts)
+    }
+}
+
+impl fmt::Display for Subtitle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.parts().map(String::as_str).collect::<Vec<_>>().join(", "))
+    }
+}
+
+impl Serialize for Subtitle {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable() {
+            serializer.collect_str(self)
+        } else {
+            (&self.processes, &self.facts).serialize(serializer)
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Subtitle {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (processes, facts) = if deserializer.is_human_readable() {
+            (None, vec![String::deserialize(deserializer)?])
+        } else {
+            Deserialize::deserialize(deserializer)?
+        };
+        Ok(Self { processes, facts })
+    }
 }
 
 /// A node's auxiliary processes, such as coordinators, which run alongside its replicas and store no data.

@@ -92,6 +92,6 @@ fn node_box(topology: &Topology, (node, rect): (&NodeShape, Rect), painting: &Pa
             crowd.zones.push(ZoneBox { rect, label: label.clone(), at: corner });
         }
     }
-    let details = vec![typography::display_text(&node.detail, 80)];
+    let details = vec![typography::display_text(&node.detail.to_string(), 80)];
     NodeBox { rect, label: typography::name(&node.label), details, text_width: rect.width, crowd }
 }

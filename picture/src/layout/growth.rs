@@ -1,6 +1,8 @@
 //! Tests of how layout cost grows with system size. They count steps instead of measuring time.
 
-use netsplit_base::topology::{Auxiliaries, NodeShape, ProcessShape, RouteShape, Topology};
+use netsplit_base::topology::{
+    Auxiliaries, NodeShape, ProcessShape, RouteShape, Subtitle, Topology,
+};
 
 use super::{Direction, Layout};
 use crate::steps;
@@ -15,7 +17,7 @@ fn build_topology(
         name: format!("s{index}"),
         label: format!("s{index}"),
         kind: if index == 0 { "client" } else { "service" }.to_owned(),
-        detail: "1000 slots".to_owned(),
+        detail: Subtitle::new(None, &["1000 slots"]),
         first: index * replicas,
         replicas,
         auxiliaries: Auxiliaries::default(),

@@ -140,5 +140,5 @@ fn labels_and_checks_fit_the_scenario() {
     assert_eq!(faults[1].label, "recreate deployment of Pod");
     let ring = run_link("lab=partitioning&by=on%20a%20ring").0.summary;
     assert_eq!(ring.violated().count(), 0);
-    assert!(ring.topology.nodes.iter().any(|node| node.detail.contains("4 shards")));
+    assert!(ring.topology.nodes.iter().any(|node| node.detail.to_string().contains("4 shards")));
 }

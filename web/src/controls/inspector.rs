@@ -157,7 +157,7 @@ fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let Some(node) = topology.nodes.iter().find(|node| node.name == props.selection.name()) else {
         return (None, Vec::new());
     };
-    let mut rows = vec![row(&node.kind, node.detail.clone())];
+    let mut rows = vec![row(&node.kind, node.detail.to_string())];
     let first_process = node.first as usize;
     let process_snapshots = topology.processes.iter().zip(&frame.processes);
     for (shape, process) in process_snapshots.skip(first_process).take(node.replicas as usize) {

@@ -1,5 +1,6 @@
 //! The dock of a part or a message, on the stage and in the workspace: its sliders, which affect the whole run, its settings and its faults.
 
+use netsplit_base::status::Status;
 use netsplit_base::topology::Topology;
 use netsplit_scenario::internal::{PartSetting, PartSlider, region_title};
 use serde_json::Value;
@@ -179,7 +180,7 @@ impl Faults<'_> {
         let Self { run, part, .. } = self;
         let is_at_cursor = self.break_it.start != FaultStart::MiddleThird;
         let is_down =
-            is_at_cursor && !matches!(run.process_status(part), None | Some("up" | "paused"));
+            is_at_cursor && !matches!(run.process_status(part), None | Some(Status::Up | Status::Paused));
         let region = |target: &String| {
             Some(outage(format!("Lose {}", region_title(target.strip_prefix("region:")?)), target))
         };

@@ -9,7 +9,8 @@ pub(super) fn flowchart(topology: &Topology) -> String {
     let mut text = "flowchart LR\n".to_owned();
     for (index, node) in topology.nodes.iter().enumerate() {
         let (open, close) = shape_brackets(node);
-        let label = format!("{}<br/>{}", escape_label(&node.label), escape_label(&node.detail));
+        let label =
+            format!("{}<br/>{}", escape_label(&node.label), escape_label(&node.detail.to_string()));
         // Writing to a `String` never fails.
         let _ = writeln!(text, "  n{index}{open}\"{label}\"{close}");
     }

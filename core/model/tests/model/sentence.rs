@@ -2,7 +2,7 @@
 
 use netsplit_base::summary::{Metric, Polarity};
 use netsplit_base::time::Span;
-use netsplit_base::topology::{Auxiliaries, NodeShape, Topology};
+use netsplit_base::topology::{Auxiliaries, NodeShape, Subtitle, Topology};
 use netsplit_base::unit::Unit;
 use netsplit_scenario::internal::sentence::{IS, Names, Piece, Quantity, Sentence, sentence};
 
@@ -11,7 +11,7 @@ fn topology(labels: &[(&str, &str)]) -> Topology {
         name: (*name).to_owned(),
         label: (*label).to_owned(),
         kind: "store".to_owned(),
-        detail: String::new(),
+        detail: Subtitle::default(),
         first: 0,
         replicas: 3,
         auxiliaries: Auxiliaries::default(),
@@ -103,6 +103,7 @@ fn a_metric_is_a_noun_phrase() {
             definition: String::new(),
             better: Polarity::Neither,
             note: None,
+            is_lower_bound: false,
             line: None,
         };
         assert_eq!(Sentence::metric(&metric).clause(), expected);

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Money, Path, shorten, unknown};
 use netsplit_base::random::Zipf;
 use netsplit_base::topology::Auxiliaries;
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Shape};
 use netsplit_engine::vocabulary::{MessageKind, RequestKind};
 use netsplit_machines::traffic::{self, CoDelSettings, PoolSettings};
@@ -385,13 +386,13 @@ pub trait NodeKind: SharedFields {
         self.connection_limit()
     }
 
-    /// The node's subtitle in the diagram. `processes` is the text to start it with, such as `3 replicas, `, and may be empty.
-    fn detail(&self, processes: &str) -> String;
+    /// The node's subtitle in the diagram. `processes` is their number, such as `3 replicas`; `None` for a single process.
+    fn detail(&self, processes: Option<String>) -> Subtitle;
 
     /// The words on the node's card in the architecture diagram.
     #[doc(hidden)]
     fn role(&self, _: NodeContext<'_>) -> Role {
-        Role::of(Phrase::list(&self.detail("")))
+        Role::of(Phrase::each(self.detail(None).parts()))
     }
 
     /// The nodes that this node calls.

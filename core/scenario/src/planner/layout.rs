@@ -244,7 +244,7 @@ fn node_shape(name: &str, node: &Node, process_range: Range<u32>) -> NodeShape {
         name: name.to_owned(),
         label: node.common.label.as_deref().unwrap_or(name).to_owned(),
         kind: node.kind.word().to_owned(),
-        detail: kind.detail(&process_count_prefix(&hosting, noun)),
+        detail: kind.detail(process_count(&hosting, noun)),
         first: process_range.start,
         replicas: process_range.end - process_range.start,
         auxiliaries: hosting.auxiliaries,
@@ -253,13 +253,13 @@ fn node_shape(name: &str, node: &Node, process_range: Range<u32>) -> NodeShape {
     }
 }
 
-/// The subtitle prefix with the number of processes; empty for a single process.
-fn process_count_prefix(hosting: &Hosting<'_>, noun: &str) -> String {
+/// The number of processes, for a subtitle; `None` for a single process.
+fn process_count(hosting: &Hosting<'_>, noun: &str) -> Option<String> {
     let role = &hosting.auxiliaries.role;
     match (hosting.replicas, hosting.auxiliaries.count) {
-        (1, 0) => String::new(),
-        (count, 0) => format!("{count} {noun}, "),
-        (count, 1) => format!("{count} {noun} + 1 {role}, "),
-        (count, auxiliaries) => format!("{count} {noun} + {auxiliaries} {role}s, "),
+        (1, 0) => None,
+        (count, 0) => Some(format!("{count} {noun}")),
+        (count, 1) => Some(format!("{count} {noun} + 1 {role}")),
+        (count, auxiliaries) => Some(format!("{count} {noun} + {auxiliaries} {role}s")),
     }
 }

@@ -99,11 +99,6 @@ impl Phrase {
     pub fn each<'a>(facts: impl IntoIterator<Item = &'a String>) -> Vec<Self> {
         facts.into_iter().map(|fact| Self::new(fact)).collect()
     }
-
-    /// The facts of a node's subtitle.
-    pub fn list(subtitle: &str) -> Vec<Self> {
-        subtitle.split(", ").filter(|fact| !fact.is_empty()).map(Self::new).collect()
-    }
 }
 
 /// What a node does in its design.

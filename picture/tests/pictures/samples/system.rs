@@ -3,7 +3,7 @@
 use netsplit_core::frame::{Frame, Impairment, InFlightMessage, Kind, ProcessFrame, RouteFrame};
 use netsplit_core::panel::Tone;
 use netsplit_core::topology::{
-    Auxiliaries, LinkShape, NodeShape, ProcessShape, RouteShape, Topology,
+    Auxiliaries, LinkShape, NodeShape, ProcessShape, RouteShape, Subtitle, Topology,
 };
 use netsplit_core::vocabulary::Status;
 use netsplit_picture::diagram::{self, Marks};
@@ -46,11 +46,13 @@ impl SystemBuilder {
     pub(crate) fn with_node(mut self, name: &str, kind: &str, detail: &str, replicas: u32) -> Self {
         let index = self.topology.nodes.len() as u32;
         let first_process = self.topology.processes.len() as u32;
+        let mut facts: Vec<_> = detail.split(", ").filter(|fact| !fact.is_empty()).collect();
+        let processes = (facts.len() > 1).then(|| facts.remove(0).to_owned());
         self.topology.nodes.push(NodeShape {
             name: name.to_owned(),
             label: name.to_owned(),
             kind: kind.to_owned(),
-            detail: detail.to_owned(),
+            detail: Subtitle::new(processes, &facts),
             first: first_process,
             replicas,
             auxiliaries: Auxiliaries::default(),

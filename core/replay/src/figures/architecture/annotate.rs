@@ -104,7 +104,11 @@ impl Annotator<'_> {
     fn node_design(&self, node: &NodeShape, sagas: &[&LabelledPart]) -> NodeDesign {
         let Some(part) = self.blueprint.part(&node.name) else {
             let ranks = [if node.replicas > 1 { "leader" } else { "" }, ""].map(str::to_owned);
-            return NodeDesign { role: Phrase::list(&node.detail), ranks, ..NodeDesign::default() };
+            return NodeDesign {
+                role: Phrase::each(node.detail.parts()),
+                ranks,
+                ..NodeDesign::default()
+            };
         };
         let mut steps = Vec::new();
         for saga in sagas {

@@ -191,8 +191,7 @@ impl Graph {
             || node.concurrency.is_some_and(|threads| threads <= MAX_QUEUEING_THREADS);
         cell.room = if has_room { replicas.len() as u32 } else { 1 };
         cell.has_arcs = cell.room > 1 && has_peers;
-        // A topology names the protocol only in a node's summary, after the number of replicas.
-        let protocol = node.detail.split(", ").nth(1).filter(|_| has_peers).unwrap_or_default();
+        let protocol = node.detail.facts.first().filter(|_| has_peers).map_or("", String::as_str);
         if has_room && (replicas.len() == 1 || (selection.is_split)(part.node)) {
             replicas.chunks(1).for_each(|replica| self.add_vertex(part.node, replica, protocol));
         } else {

@@ -98,14 +98,14 @@ fn topological_order(topology: &Topology, callees: &mut [Vec<usize>]) -> Vec<usi
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_base::topology::{Auxiliaries, RouteShape};
+    use netsplit_base::topology::{Auxiliaries, RouteShape, Subtitle};
 
     fn topology(kinds: &[&str], calls: &[(u32, u32)]) -> Topology {
         let node = |kind: &&str| NodeShape {
             name: String::new(),
             label: String::new(),
             kind: (*kind).to_owned(),
-            detail: String::new(),
+            detail: Subtitle::default(),
             first: 0,
             replicas: 0,
             auxiliaries: Auxiliaries::default(),

@@ -1,6 +1,7 @@
 //! Plans a load balancer as a service with one call and no concurrency limit.
 
 use netsplit_base::params::{Issues, Path};
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::plan::{Capabilities, NodeSettings};
 
 use super::params::{Balancer, Weight};
@@ -37,8 +38,8 @@ impl NodeKind for Balancer {
         Role::default()
     }
 
-    fn detail(&self, processes: &str) -> String {
-        format!("{processes}load balancer")
+    fn detail(&self, processes: Option<String>) -> Subtitle {
+        Subtitle::new(processes, &["load balancer"])
     }
 
     fn callees(&self, site: NodeContext<'_>) -> Vec<String> {

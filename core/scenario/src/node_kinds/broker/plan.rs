@@ -5,6 +5,7 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Path, is_name, join_names, shorten, unknown};
 use netsplit_base::time::Span;
 use netsplit_base::topology::Auxiliaries;
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::packet::Request;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
@@ -204,10 +205,10 @@ impl NodeKind for Broker {
         self.replicated.is_some()
     }
 
-    fn detail(&self, processes: &str) -> String {
+    fn detail(&self, processes: Option<String>) -> Subtitle {
         match self.topics.len() {
-            1 => format!("{processes}broker, 1 topic"),
-            topics => format!("{processes}broker, {topics} topics"),
+            1 => Subtitle::new(processes, &["broker", "1 topic"]),
+            topics => Subtitle::new(processes, &["broker", &format!("{topics} topics")]),
         }
     }
 

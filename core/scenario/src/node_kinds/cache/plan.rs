@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Money, Path, shorten};
 use netsplit_base::time::Span;
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::{CacheOperation, Driver, MachineSettings};
 use netsplit_engine::packet::Request;
 use netsplit_engine::plan::{Capabilities, Handlers, NodeSettings, Op, Program};
@@ -111,17 +112,19 @@ impl NodeKind for Cache {
         let ttl = self.ttl.map(|ttl| Phrase::duration("TTL ", ttl, ""));
         let mut facts = vec![ttl.unwrap_or_else(|| Phrase::new("no TTL")).of_setting("ttl")];
         if self.store.is_none() || self.write != WriteMode::Through {
-            facts.push(Phrase::new(&self.detail("")));
+            facts.extend(Phrase::each(self.detail(None).parts()));
         }
         facts.extend(self.coalesce.then(|| Phrase::new("coalescing")));
         Role::of(facts)
     }
 
-    fn detail(&self, processes: &str) -> String {
+    fn detail(&self, processes: Option<String>) -> Subtitle {
         match (&self.store, self.write) {
-            (None, _) if self.in_process => "in-process cache".to_owned(),
-            (None, _) => format!("{processes}cache-aside"),
-            (Some(_), write) => format!("{processes}write-{} cache", write.word()),
+            (None, _) if self.in_process => Subtitle::new(None, &["in-process cache"]),
+            (None, _) => Subtitle::new(processes, &["cache-aside"]),
+            (Some(_), write) => {
+                Subtitle::new(processes, &[&format!("write-{} cache", write.word())])
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 //! Validates and plans a client.
 
 use netsplit_base::params::{Issue, Issues, Money, Path, Rate, unknown};
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::plan::{
     Capabilities, Load, MixSettings, NodeSettings, TypeSettings, WorkloadSettings,
 };
@@ -40,8 +41,8 @@ impl NodeKind for Client {
         Role::of(site.scenario.workload.get(site.name).map(phrase).into_iter().collect())
     }
 
-    fn detail(&self, _: &str) -> String {
-        "client".to_owned()
+    fn detail(&self, _: Option<String>) -> Subtitle {
+        Subtitle::new(None, &["client"])
     }
 
     fn callees(&self, site: NodeContext<'_>) -> Vec<String> {

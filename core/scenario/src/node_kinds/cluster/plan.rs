@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
@@ -47,14 +48,19 @@ impl NodeKind for Cluster {
         Some(self.concurrency)
     }
 
-    fn detail(&self, processes: &str) -> String {
+    fn detail(&self, processes: Option<String>) -> Subtitle {
         let detector_label = match &self.detector {
             Detector::Timeout(detector) => format!("timeout {}", detector.timeout),
             Detector::Phi(detector) => format!("phi {}", detector.phi),
-            Detector::Probe(detector) => format!("probes, threshold {}", detector.failures),
+            Detector::Probe(detector) => {
+                return Subtitle::new(
+                    processes,
+                    &["probes", &format!("threshold {}", detector.failures)],
+                );
+            }
             Detector::Swim(_) => "SWIM".to_owned(),
         };
-        format!("{processes}{detector_label}")
+        Subtitle::new(processes, &[&detector_label])
     }
 
     fn gossips(&self) -> bool {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
 
@@ -155,13 +156,13 @@ impl NodeKind for Database {
         role
     }
 
-    fn detail(&self, processes: &str) -> String {
+    fn detail(&self, processes: Option<String>) -> Subtitle {
         if self.is_replicated() {
-            format!("{processes}{}", self.replication.word())
+            Subtitle::new(processes, &[self.replication.word()])
         } else if self.transactions.is_empty() {
-            "database".to_owned()
+            Subtitle::new(None, &["database"])
         } else {
-            format!("database, {}", self.isolation.word())
+            Subtitle::new(None, &["database", self.isolation.word()])
         }
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Path, unknown};
 use netsplit_base::random::{Distribution, Sampler};
 use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::plan::{Capabilities, Handlers, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
@@ -70,11 +71,11 @@ impl NodeKind for EventStore {
         Some(self.concurrency)
     }
 
-    fn detail(&self, _: &str) -> String {
+    fn detail(&self, _: Option<String>) -> Subtitle {
         match self.snapshots {
-            Some(1) => "snapshot after each event".to_owned(),
-            Some(events) => format!("snapshot every {events} events"),
-            None => "event log, no snapshots".to_owned(),
+            Some(1) => Subtitle::new(None, &["snapshot after each event"]),
+            Some(events) => Subtitle::new(None, &[&format!("snapshot every {events} events")]),
+            None => Subtitle::new(None, &["event log", "no snapshots"]),
         }
     }
 
@@ -139,8 +140,8 @@ impl NodeKind for Projection {
         Some(self.concurrency)
     }
 
-    fn detail(&self, processes: &str) -> String {
-        format!("{processes}projection")
+    fn detail(&self, processes: Option<String>) -> Subtitle {
+        Subtitle::new(processes, &["projection"])
     }
 
     fn callees(&self, _: NodeContext<'_>) -> Vec<String> {

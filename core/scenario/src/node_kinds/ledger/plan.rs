@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::RequestKind;
@@ -116,8 +117,8 @@ impl NodeKind for Ledger {
         Some(self.concurrency)
     }
 
-    fn detail(&self, _: &str) -> String {
-        format!("ledger, rule {}", self.rule.word())
+    fn detail(&self, _: Option<String>) -> Subtitle {
+        Subtitle::new(None, &["ledger", &format!("rule {}", self.rule.word())])
     }
 
     fn callees(&self, _: NodeContext<'_>) -> Vec<String> {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 use netsplit_machines::resilience::RateSettings;
@@ -44,9 +45,9 @@ impl NodeKind for Limiter {
         Role::of([self.limit.phrase()].into_iter().chain(scope).collect())
     }
 
-    fn detail(&self, _: &str) -> String {
-        let suffix = if self.per_key { ", per key" } else { "" };
-        format!("{}{suffix}", self.limit.word())
+    fn detail(&self, _: Option<String>) -> Subtitle {
+        let facts = [self.limit.word(), "per key"];
+        Subtitle::new(None, if self.per_key { &facts } else { &facts[..1] })
     }
 
     fn check(&self, _: NodeContext<'_>, path: &Path, issues: &mut Issues) {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use netsplit_base::params::Issues;
 use netsplit_base::time::Span;
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::replicated_log;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::packet::Request;
@@ -48,8 +49,8 @@ impl NodeKind for Locks {
         Role::of(vec![Phrase::duration("lease ", self.lease, "").of_setting("lease")])
     }
 
-    fn detail(&self, processes: &str) -> String {
-        format!("{processes}locks, lease {}", self.lease)
+    fn detail(&self, processes: Option<String>) -> Subtitle {
+        Subtitle::new(processes, &["locks", &format!("lease {}", self.lease)])
     }
 
     fn peer_messages(&self) -> &'static [MessageKind] {

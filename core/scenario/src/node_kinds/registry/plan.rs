@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use netsplit_base::params::Issues;
 use netsplit_base::time::Span;
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 
@@ -47,8 +48,8 @@ impl NodeKind for Registry {
         Role::of(vec![Phrase::duration("TTL ", self.ttl, "").of_setting("ttl")])
     }
 
-    fn detail(&self, _: &str) -> String {
-        format!("registry, TTL {}", self.ttl)
+    fn detail(&self, _: Option<String>) -> Subtitle {
+        Subtitle::new(None, &["registry", &format!("TTL {}", self.ttl)])
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {

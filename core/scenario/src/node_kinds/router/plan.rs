@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use netsplit_base::internal::collect_map;
 use netsplit_base::params::{Issues, Path, shorten, unknown};
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::FanOut;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
@@ -33,7 +34,7 @@ impl NodeKind for Router {
         Hosting::of(self.replicas, self.zones(), self.price)
     }
 
-    fn detail(&self, processes: &str) -> String {
+    fn detail(&self, processes: Option<String>) -> Subtitle {
         let strategy = match self.by {
             Division::Modulo => "modulo hashing",
             Division::Ring => "hash ring",
@@ -42,10 +43,8 @@ impl NodeKind for Router {
         };
         // The number of shards in use can change during the run.
         let prefix = if self.active_shard_count() < self.shards.len() { "up to " } else { "" };
-        format!(
-            "{processes}{prefix}{}, {strategy}",
-            counted(self.shards.len() as u32, "shard", "shards")
-        )
+        let shards = counted(self.shards.len() as u32, "shard", "shards");
+        Subtitle::new(processes, &[&format!("{prefix}{shards}"), strategy])
     }
 
     fn peer_messages(&self) -> &'static [MessageKind] {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issues, Path, counted, join_names, shorten, unknown};
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::replicated_log;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
 use netsplit_engine::protocols::saga::RemoteLog;
@@ -72,15 +73,15 @@ impl NodeKind for Orchestrator {
         Role::of(vec![Phrase::new(protocol), Phrase::new(&count)])
     }
 
-    fn detail(&self, processes: &str) -> String {
+    fn detail(&self, processes: Option<String>) -> Subtitle {
         let steps = match self.steps.len() {
             1 => "1 step".to_owned(),
             count => format!("{count} steps"),
         };
         match self.protocol {
-            Protocol::Saga => format!("{processes}orchestrator, {steps}"),
+            Protocol::Saga => Subtitle::new(processes, &["orchestrator", &steps]),
             Protocol::TwoPhase | Protocol::ThreePhase | Protocol::Cooperative => {
-                format!("{processes}coordinator, {steps}")
+                Subtitle::new(processes, &["coordinator", &steps])
             }
         }
     }
@@ -156,8 +157,8 @@ impl NodeKind for Participant {
         Hosting::of(1, self.zones(), self.price)
     }
 
-    fn detail(&self, _: &str) -> String {
-        "participant".to_owned()
+    fn detail(&self, _: Option<String>) -> Subtitle {
+        Subtitle::new(None, &["participant"])
     }
 
     fn messages(&self) -> &'static [MessageKind] {

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use netsplit_base::internal::collect_map;
 use netsplit_base::params::{Issues, Path, Ratio};
 use netsplit_base::time::Span;
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::plan::{Capabilities, Handlers, NodeSettings, Notice, StartupSettings};
 use netsplit_engine::vocabulary::Verb;
 use netsplit_machines::resilience::ProbeSettings;
@@ -119,12 +120,13 @@ impl NodeKind for Service {
         Role::of(facts)
     }
 
-    fn detail(&self, processes: &str) -> String {
+    fn detail(&self, processes: Option<String>) -> Subtitle {
         if let Some(Autoscale { min, max, .. }) = &self.autoscale {
-            return format!("{min}-{max} replicas, {} each", slots(self.concurrency));
+            let range = format!("{min}-{max} replicas");
+            return Subtitle::new(Some(range), &[&format!("{} each", slots(self.concurrency))]);
         }
         let suffix = if self.replicas == 1 { "" } else { " each" };
-        format!("{processes}{}{suffix}", slots(self.concurrency))
+        Subtitle::new(processes, &[&(slots(self.concurrency) + suffix)])
     }
 
     fn callees(&self, _: NodeContext<'_>) -> Vec<String> {

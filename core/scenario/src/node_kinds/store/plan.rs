@@ -3,6 +3,7 @@
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::Job;
 use netsplit_engine::plan::{Capabilities, Handlers, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
@@ -114,12 +115,12 @@ impl NodeKind for Store {
         role
     }
 
-    fn detail(&self, processes: &str) -> String {
+    fn detail(&self, processes: Option<String>) -> Subtitle {
         // A subtitle with a replica count has no room for the word "store".
-        let store = if processes.is_empty() { " store" } else { "" };
+        let store = if processes.is_none() { " store" } else { "" };
         let mode = self.replication.word();
         let threads = slots(self.concurrency);
-        format!("{processes}{mode}{store}, {threads}")
+        Subtitle::new(processes, &[&format!("{mode}{store}"), &threads])
     }
 
     fn peer_messages(&self) -> &'static [MessageKind] {

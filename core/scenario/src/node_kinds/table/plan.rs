@@ -1,6 +1,7 @@
 //! Validates and plans a table.
 
 use netsplit_base::params::{Issues, Path};
+use netsplit_base::topology::Subtitle;
 use netsplit_engine::plan::{Capabilities, NodeSettings};
 
 use super::params::Table;
@@ -26,13 +27,13 @@ impl NodeKind for Table {
         Some(self.concurrency)
     }
 
-    fn detail(&self, _: &str) -> String {
+    fn detail(&self, _: Option<String>) -> Subtitle {
         let variant = match &self.outbox {
             Some(outbox) if outbox.capture.is_some() => "with CDC",
             Some(_) => "with an outbox",
             None => "without an outbox",
         };
-        format!("table, {variant}")
+        Subtitle::new(None, &["table", variant])
     }
 
     fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
