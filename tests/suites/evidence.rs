@@ -191,10 +191,10 @@ fn incident_cost_equals_the_total_outage_time() {
     let long_outage_run = run_incident("0%", "1h");
     assert!((metric_value(&long_outage_run, "incident_cost") - 10.0).abs() < 0.03);
     for (run, is_lower_bound) in [(error_free_run, false), (long_outage_run, true)] {
-        let note = run.metric("incident_cost").and_then(|metric| metric.note.as_ref());
-        let note = note.expect("it states its assumption");
+        let cost = run.metric("incident_cost").expect("it applies");
+        let note = cost.note.as_ref().expect("it states its assumption");
         assert!(note.contains("lasts as long as simulated"), "{note}");
-        assert_eq!(note.contains("at least"), is_lower_bound, "{note}");
+        assert_eq!(cost.is_lower_bound, is_lower_bound, "{note}");
     }
 }
 

@@ -6,7 +6,6 @@ use netsplit_core::internal::analysis::{Answer, Impact, MeasuredHarm};
 use netsplit_core::internal::base::Caveat;
 use netsplit_core::internal::scenario::Damage;
 use netsplit_core::internal::scenario::impact::Victim;
-use netsplit_core::internal::scenario::is_lower_bound;
 use netsplit_core::summary::{
     Evidence, NodeSummary, ObjectiveResult, RouteSummary, Summary, Verdict,
 };
@@ -70,7 +69,7 @@ pub(crate) fn run_json(report: &Report) -> RunJson<'_> {
         at_least: summary
             .metrics
             .iter()
-            .filter(|metric| is_lower_bound(metric))
+            .filter(|metric| metric.is_lower_bound)
             .map(|metric| metric.id.as_str())
             .collect(),
         nodes: &summary.nodes,

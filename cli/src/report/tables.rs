@@ -1,7 +1,6 @@
 //! The tables that `--verbose` adds to the report of a run.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::scenario::{is_lower_bound, measurement_note};
 use netsplit_core::internal::session::outcome_word;
 use netsplit_core::summary::{CheckOutcome, Evidence, Metric, RouteSummary, Summary, Verdict};
 use netsplit_core::unit::Unit;
@@ -44,7 +43,7 @@ pub(super) fn format_value(unit: Unit, value: Option<f64>) -> String {
 fn format_metrics(metrics: &[Metric]) -> String {
     let mut table = Table::new(1..2);
     for metric in metrics {
-        let bound = if is_lower_bound(metric) { " (at least)" } else { "" };
+        let bound = if metric.is_lower_bound { " (at least)" } else { "" };
         table.add_row(&[
             &metric.id,
             &format_value(metric.unit, metric.value),
@@ -157,7 +156,7 @@ pub(super) fn process_names<'a>(summary: &'a Summary, evidence: &Evidence) -> Ve
 
 /// Formats the note that gives the cost of the run's faults and the assumption behind it.
 fn incident_cost_note(summary: &Summary) -> String {
-    let note = summary.metric("incident_cost").and_then(measurement_note);
+    let note = summary.metric("incident_cost").and_then(|cost| cost.note.as_deref());
     note.map(|note| format!("  {note}\n")).unwrap_or_default()
 }
 

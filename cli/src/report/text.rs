@@ -2,7 +2,7 @@
 
 use netsplit_core::internal::analysis::Answer;
 use netsplit_core::internal::base::{Caveat, CaveatCode, names_verdict};
-use netsplit_core::internal::scenario::{bound_prefix, is_lower_bound};
+use netsplit_core::internal::scenario::bound_prefix;
 use netsplit_core::internal::session::outcome_word;
 use netsplit_core::params::counted;
 use netsplit_core::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
@@ -124,7 +124,7 @@ fn key_metrics(report: &Report) -> Vec<String> {
     }
     let format_metric = |id: &str| {
         let metric = report.summary.metric(id)?;
-        let bound = bound_prefix(is_lower_bound(metric));
+        let bound = bound_prefix(metric.is_lower_bound);
         Some(format!("{id} {bound}{}", format_value(metric.unit, metric.value)))
     };
     ids.into_iter().filter_map(format_metric).collect()

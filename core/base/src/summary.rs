@@ -56,13 +56,15 @@ pub struct Metric {
     pub name: String,
     /// The measured value, in `unit`; `None` if there was nothing to measure.
     pub value: Option<f64>,
+    /// True if the end of the run cut off the measurement, so that the true value is at least `value`.
+    pub is_lower_bound: bool,
     /// Unit of the value.
     pub unit: Unit,
     /// Help text that defines how the metric is computed.
     pub definition: String,
     /// Direction in which the value improves.
     pub better: Polarity,
-    /// A caveat on whether the value includes failed requests; present only if many requests failed.
+    /// A remark on what the value includes or omits, such as failed requests.
     pub note: Option<String>,
     /// The `(chart ID, line name)` of this metric's time series, if it has one.
     pub line: Option<(String, String)>,

@@ -1,8 +1,6 @@
 //! Durations that the end of a run cuts off (right censoring), such as the latency of an event that is still waiting.
 //!
 //! A metric counts such a duration until the end of the run, which makes it a lower bound. An SLO must also hold in the worst case.
-//!
-//! [`Metric`] is released and cannot gain a field, so a fixed last sentence of its `note` carries the mark. Only this module writes and reads it.
 
 use std::cell::Cell;
 
@@ -12,8 +10,6 @@ use netsplit_engine::observer::{Derived, EvaluationContext};
 
 /// A wait that exceeds any SLO: about three years.
 const FOREVER: Span = Span(100_000_000 * SECOND);
-
-const LOWER_BOUND_MARK: &str = "The measurement was cut off, so the true value is at least this.";
 
 struct WorstCase(Cell<bool>);
 
@@ -61,25 +57,9 @@ pub(crate) fn in_worst_case<T>(facts: &EvaluationContext<'_>, measure: impl FnOn
     result
 }
 
-pub(crate) fn mark_lower_bound(metric: &mut Metric) {
-    let note = metric.note.take().map_or_else(String::new, |note| note + " ");
-    metric.note = Some(note + LOWER_BOUND_MARK);
-}
-
-/// True if the end of the run cut off this duration.
-pub fn is_lower_bound(metric: &Metric) -> bool {
-    metric.note.as_ref().is_some_and(|note| note.ends_with(LOWER_BOUND_MARK))
-}
-
 /// True if the metric `id` is among `metrics`, and is a lower bound.
 pub fn has_lower_bound(metrics: &[Metric], id: &str) -> bool {
-    metrics.iter().any(|metric| metric.id == id && is_lower_bound(metric))
-}
-
-/// The note of a metric without the mark, for a text that already says "at least".
-pub fn measurement_note(metric: &Metric) -> Option<&str> {
-    let note = metric.note.as_ref()?.trim_end_matches(LOWER_BOUND_MARK).trim_end();
-    (!note.is_empty()).then_some(note)
+    metrics.iter().any(|metric| metric.id == id && metric.is_lower_bound)
 }
 
 /// The words before a value.
@@ -89,5 +69,5 @@ pub fn bound_prefix(is_lower_bound: bool) -> &'static str {
 
 /// The value of a metric as text, such as `at least 11.0 s`.
 pub fn value_text(metric: &Metric) -> Option<String> {
-    Some(bound_prefix(is_lower_bound(metric)).to_owned() + &metric.unit.print(metric.value?))
+    Some(bound_prefix(metric.is_lower_bound).to_owned() + &metric.unit.print(metric.value?))
 }

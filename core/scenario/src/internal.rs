@@ -1,8 +1,6 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
-pub use crate::censoring::{
-    bound_prefix, has_lower_bound, is_lower_bound, measurement_note, value_text,
-};
+pub use crate::censoring::{bound_prefix, has_lower_bound, value_text};
 pub use crate::challenge::Locks;
 pub use crate::editing::parts::{SliderParts, part_controls, slider_settings};
 pub use crate::evaluation::accounting::is_accounting;

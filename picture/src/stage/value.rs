@@ -2,7 +2,7 @@
 
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::{bound_prefix, has_lower_bound, is_lower_bound};
+use netsplit_scenario::internal::{bound_prefix, has_lower_bound};
 use netsplit_session::internal::{Check, Tile, outcome_word};
 
 /// The parts of a value, in reading order. All but the number may be empty.
@@ -28,7 +28,7 @@ impl ValueText {
                 has_lower_bound(&run.metrics, &metric.id),
             )
         });
-        Self::changed(metric.unit, (metric.value, is_lower_bound(metric)), before)
+        Self::changed(metric.unit, (metric.value, metric.is_lower_bound), before)
     }
 
     /// The name and the value of a tile whose SLO is `check`. Without a metric, the value is the SLO's outcome.

@@ -8,7 +8,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
 use netsplit_scenario::internal::cause::{Family, Harm};
 use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
-use netsplit_scenario::internal::{Declaration, bound_prefix, is_lower_bound};
+use netsplit_scenario::internal::{Declaration, bound_prefix};
 
 /// The distance from passing that is assigned to a run without a value to compare with the threshold.
 const UNMEASURED_GAP: f64 = f64::MAX;
@@ -214,7 +214,7 @@ pub(super) fn metric_clause(metric: &Metric) -> Option<Sentence> {
     if let (("availability", kind @ Some(_)), 1.0) = (split_metric_id(&metric.id), value) {
         return Some(sentence!["no", Sentence::of_request_type("request", kind), "fails"]);
     }
-    let bound = bound_prefix(is_lower_bound(metric)).trim_end();
+    let bound = bound_prefix(metric.is_lower_bound).trim_end();
     Some(sentence![Sentence::metric(metric), "is", bound, Quantity::measured(metric.unit, value)])
 }
 

@@ -165,6 +165,7 @@ impl MetricDefinition {
             // An empty sum is -0.0, which JSON and CSV would print with its sign.
             value: (self.measure)(facts).map(|value| value + 0.0),
             note: (self.note)(facts),
+            is_lower_bound: false,
             unit: self.unit,
             definition: self.text.to_owned(),
             better: self.better,

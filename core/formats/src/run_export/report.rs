@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_scenario::internal::sentence::Sentence;
-use netsplit_scenario::internal::{measurement_note, value_text};
+use netsplit_scenario::internal::value_text;
 
 use super::notable_events;
 
@@ -90,7 +90,7 @@ fn write_report(
         let value = value.unwrap_or_else(|| "no data".to_owned());
         let _ = writeln!(text, "| {} | {value} |", markdown_text(&metric.name));
     }
-    if let Some(note) = summary.metric("incident_cost").and_then(measurement_note) {
+    if let Some(note) = summary.metric("incident_cost").and_then(|cost| cost.note.as_deref()) {
         let _ = writeln!(text, "\n{}", markdown_text(note));
     }
     for (index, (seconds, description)) in notable_events(summary).into_iter().enumerate() {

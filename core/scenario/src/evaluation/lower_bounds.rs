@@ -7,7 +7,7 @@ use netsplit_engine::observer::EvaluationContext;
 use super::incident::{is_incident_metric, may_cost_more};
 use super::requests::{PERCENTILES, resolve_metric_id};
 use crate::cause::Family;
-use crate::censoring::{in_worst_case, is_worst_case, mark_lower_bound};
+use crate::censoring::{in_worst_case, is_worst_case};
 use crate::node_kinds::topics;
 use crate::results::Declaration;
 
@@ -22,7 +22,7 @@ pub(super) fn mark(facts: &EvaluationContext<'_>, metrics: &mut [Metric]) {
         if let Some(value) = metric.value
             && worst_case(facts, &metric.id, value) > Some(TOLERANCE_FACTOR * value)
         {
-            mark_lower_bound(metric);
+            metric.is_lower_bound = true;
         }
     }
 }

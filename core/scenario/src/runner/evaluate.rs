@@ -12,7 +12,7 @@ use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
 use super::{assumed_safeguards, cache_errors, caveats};
 use crate::assumptions;
-use crate::censoring::{in_worst_case, is_lower_bound, measurement_note, value_text};
+use crate::censoring::{in_worst_case, value_text};
 use crate::evaluation::incident::is_incident_metric;
 use crate::evaluation::{self, InFlightEffect, requests::Latencies};
 use crate::sentence::Sentence;
@@ -201,7 +201,7 @@ fn fails_in_worst_case(facts: &EvaluationContext<'_>, goal: &Slo, metric: Option
     else {
         return false;
     };
-    if is_lower_bound(metric) {
+    if metric.is_lower_bound {
         return matches!(goal, Slo::Metric { comparison: Comparison::AtMost, .. });
     }
     let measure = || evaluation::measure_only(facts, Some(&[&metric.id]));
@@ -231,7 +231,7 @@ pub fn objective(
                         (_, Some(_)) => format!("{} is {text}.", Sentence::metric(metric)),
                         (_, None) => format!("{} is {text}.", metric.name),
                     };
-                    let note = measurement_note(metric).map(|note| format!(" {note}"));
+                    let note = metric.note.as_ref().map(|note| format!(" {note}"));
                     let message = value_says + &note.unwrap_or_default();
                     (comparison.holds(value, *bound), message)
                 }

@@ -31,8 +31,8 @@ use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{Subject, View};
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::{Beats, Example, drawing};
+use netsplit_scenario::internal::bound_prefix;
 use netsplit_scenario::internal::sentence::{Mention, Quantity, Sentence, sentence};
-use netsplit_scenario::internal::{bound_prefix, is_lower_bound};
 
 use crate::finding::Finding;
 use crate::finding::clip::Clip;
@@ -283,7 +283,7 @@ fn unseen_effect(card: &Scorecard, finding: &Finding, results: &Results<'_>) -> 
     }
     let [old, new] = [results.earlier?.summary.metric(id)?, results.summary?.metric(id)?];
     let value = |metric: &Metric| {
-        let bound = bound_prefix(is_lower_bound(metric)).trim_end();
+        let bound = bound_prefix(metric.is_lower_bound).trim_end();
         Some(sentence![bound, Quantity::measured(metric.unit, metric.value?)])
     };
     let verb = if new.value > old.value { "rises from" } else { "falls from" };

@@ -9,7 +9,7 @@ use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_scenario::internal::{ResolvedPage, evaluate, is_lower_bound};
+use netsplit_scenario::internal::{ResolvedPage, evaluate};
 use netsplit_scenario::scenario::{ControlState, Document, Widget};
 use serde::{Deserialize, Serialize};
 
@@ -83,7 +83,7 @@ impl Point {
             lower_bounds: summary
                 .metrics
                 .iter()
-                .filter(|metric| is_lower_bound(metric))
+                .filter(|metric| metric.is_lower_bound)
                 .map(|metric| metric.id.clone())
                 .collect(),
             failed: failed_checks.map(|check| check.failure.clone()).collect(),

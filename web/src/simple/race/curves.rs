@@ -127,6 +127,7 @@ mod tests {
             definition: String::new(),
             better: Polarity::Lower,
             note: None,
+            is_lower_bound: false,
             line: None,
         };
         let against_two = |values: [f64; 5]| {

@@ -12,7 +12,6 @@ use netsplit_engine::simulation::Simulation;
 use super::symptom::Symptom;
 use super::{Context, Finding};
 use crate::cause::Family;
-use crate::censoring::is_lower_bound;
 use crate::evaluation::{check_only, measure_only};
 
 /// A run with more events than this is not repeated, and so gets no advice on call policies.
@@ -71,7 +70,7 @@ fn fixed_verdict(trial: &EvaluationContext<'_>, id: &str) -> Option<String> {
 
 fn improved_metric(metric: &Metric, trial: &Metric) -> Option<String> {
     // A lower bound shows no improvement.
-    let after = trial.value.filter(|_| !is_lower_bound(trial))?;
+    let after = trial.value.filter(|_| !trial.is_lower_bound)?;
     let id = &metric.id;
     let before = metric.value?;
     let (gain, harm) = match (metric.better, metric.unit) {

@@ -61,6 +61,7 @@ pub fn metrics(facts: &EvaluationContext<'_>) -> Vec<Metric> {
                 id: format!("{} of {name}", definition.id),
                 name: format!("{} for {}", definition.name, scope_title(name)),
                 value,
+                is_lower_bound: false,
                 unit: definition.unit,
                 definition: format!("For `{name}` requests only. {}", definition.text),
                 better: definition.better,

@@ -75,6 +75,7 @@ pub(crate) fn metric(facts: &EvaluationContext<'_>, id: &str) -> Option<Metric> 
         id: id.to_owned(),
         name: format!("{} for {}", definition.name, scope_title(topic)),
         value: value(facts, name, Some(topic)),
+        is_lower_bound: false,
         unit: definition.unit,
         definition: format!("For the topic `{topic}` only. {}", definition.text),
         better: definition.better,
