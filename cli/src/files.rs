@@ -157,5 +157,5 @@ fn write_and_rename(path: &Path, text: &str, old_metadata: Option<&Metadata>) ->
 
 fn file_error(file: &Path, problem: String) -> Issues {
     let path = file.display().to_string();
-    Issue { path, problem }.into()
+    Issue::new(path, problem).into()
 }

@@ -301,7 +301,7 @@ fn read_bytes(input: impl Read, max_bytes: usize) -> Result<Vec<u8>, ReadError> 
 }
 
 fn source_error(path: &str, problem: &str) -> Issues {
-    Issue { path: path.to_owned(), problem: problem.to_owned() }.into()
+    Issue::new(path, problem).into()
 }
 
 #[cfg(test)]

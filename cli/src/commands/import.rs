@@ -16,9 +16,8 @@ use crate::{output, source};
 /// If the configuration or the scenario is invalid.
 pub(super) fn import(import: &Import) -> Result<bool, Issues> {
     let text = source::read_text(&import.file)?;
-    let to_issue = |refusal: InputError| Issue {
-        path: source::display_name(&import.file).to_owned(),
-        problem: refusal.to_string(),
+    let to_issue = |refusal: InputError| {
+        Issue::new(source::display_name(&import.file).to_owned(), refusal.to_string())
     };
     let format = (import.product.map_or_else(|| detect(&text), Ok)).map_err(to_issue)?;
     let mut options = ImportOptions::default();

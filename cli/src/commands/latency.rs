@@ -19,11 +19,9 @@ pub(super) fn import_latency(latency: &Latency) -> Result<bool, Issues> {
     let progress = Progress::byte_counter("reading latencies");
     let input = progress.wrap_reader(source::open_stream(&latency.source)?);
     let input = BufReader::new(Decoder::new(input));
-    let latency_data =
-        latency_import::read(input, &latency.options()).map_err(|refusal| Issue {
-            path: source::display_name(&latency.source).to_owned(),
-            problem: refusal.to_string(),
-        })?;
+    let latency_data = latency_import::read(input, &latency.options()).map_err(|refusal| {
+        Issue::new(source::display_name(&latency.source).to_owned(), refusal.to_string())
+    })?;
     progress.clear();
     let measurements = latency_data.measured;
     let distribution = measurements.distribution();

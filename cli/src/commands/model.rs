@@ -63,10 +63,8 @@ fn collect_files(source: &str, skipped_files: &mut Vec<String>) -> Result<Vec<St
         return Ok(vec![source.to_owned()]);
     }
     let entries = fs::read_dir(source).and_then(Iterator::collect::<Result<Vec<_>, _>>);
-    let mut entries = entries.map_err(|error| Issue {
-        path: source.to_owned(),
-        problem: format!("cannot read this folder: {error}"),
-    })?;
+    let mut entries =
+        entries.map_err(|error| Issue::new(source, format!("cannot read this folder: {error}")))?;
     entries.retain(|entry| !entry.file_name().to_string_lossy().starts_with('.'));
     entries.sort_by_key(fs::DirEntry::file_name);
     let mut paths = Vec::new();

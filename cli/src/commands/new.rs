@@ -37,7 +37,7 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
             }
             None => {
                 let problem = "only one template name is allowed; write any further arguments as answers, such as place=several";
-                return Err(Issue { path: argument.clone(), problem: problem.to_owned() }.into());
+                return Err(Issue::new(argument.clone(), problem).into());
             }
         }
     }

@@ -163,7 +163,7 @@ fn select_metrics(
             let ids: Vec<_> = all_metrics().into_iter().map(|metric| metric.id).collect();
             let message =
                 format!("expected a metric of this scenario ({}), found \"{id}\"", ids.join(", "));
-            Issue { path: id.clone(), problem: message }.into()
+            Issue::new(id.clone(), message).into()
         })
     });
     selected.collect()

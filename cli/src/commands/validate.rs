@@ -61,13 +61,13 @@ fn select_tasks<'a>(topics: &'a [Topic], only: &str) -> Vec<ValidationTask<'a>> 
 
 fn no_match_error(topics: &[Topic], only: &str) -> Issue {
     let titles: Vec<_> = topics.iter().map(|topic| topic.title.as_str()).collect();
-    Issue {
-        path: "--only".to_owned(),
-        problem: format!(
+    Issue::new(
+        "--only".to_owned(),
+        format!(
             "no validation row has \"{only}\" in its name, source or topic; the topics are {}",
             titles.join(", ")
         ),
-    }
+    )
 }
 
 /// Measures the references on all cores, and returns the rows of each.

@@ -117,13 +117,13 @@ fn format_event_delays(events: &EventDelays) -> String {
 }
 
 fn unknown_request_error(number: u32, count: usize) -> Issue {
-    Issue {
-        path: "--request".to_owned(),
-        problem: match count.checked_sub(1) {
+    Issue::new(
+        "--request".to_owned(),
+        match count.checked_sub(1) {
             Some(last) => format!("expected a request number from 0 to {last}, found {number}"),
             None => "this run has no requests".to_owned(),
         },
-    }
+    )
 }
 
 fn format_latency_breakdown(why: &LatencyBreakdown) -> String {

@@ -46,10 +46,11 @@ pub(crate) fn load_blocks(files: &[String]) -> Result<LoadedDocuments, Issues> {
             };
             match file_and_text.map(|(file, text)| (resolve_block(&file, &text), file)) {
                 Ok((Ok(block), _)) => document.blocks.push(block),
-                Ok((Err(errors), file)) => issues.0.extend(errors.into_iter().map(|error| Issue {
-                    path: format!("{file}:{}", error.line),
-                    problem: error.message,
-                })),
+                Ok((Err(errors), file)) => issues.0.extend(
+                    errors
+                        .into_iter()
+                        .map(|error| Issue::new(format!("{file}:{}", error.line), error.message)),
+                ),
                 Err(true) => document.unchecked_locations.push((file.clone(), line)),
                 Err(false) => output::print_note(&format!(
                     "{file}:{line}: this block is not checked, because its form is not supported. Use an unindented code fence after a blank line."

@@ -7,7 +7,6 @@ pub use crate::collections::{
 pub use crate::csv::csv_cell;
 pub use crate::lanes::Lanes;
 pub use crate::params::example::{open_declared, open_tagged};
-pub use crate::params::key_log::{UnknownKey, logged_keys, with_key_log};
 pub use crate::params::suggestion::{MAX_LISTED_NAMES, NameSource, nearest_key};
 pub use crate::result_names::{
     COMPARISON_SIGNS, names_verdict, result_id, result_names, split_metric_id,

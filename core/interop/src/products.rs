@@ -98,9 +98,7 @@ fn from_yaml(document: &Document, name: &str, text: &str) -> Result<String, Issu
         Ok([value @ (Value::Object(_) | Value::Array(_))]) => Ok(value.to_string()),
         Ok([Value::String(value)]) if text.starts_with(['"', '\'']) => Ok(value.clone()),
         Ok([Value::Null]) if ["null", "~"].contains(&text) => Ok("none".to_owned()),
-        Err(problem) if is_bracketed => {
-            Err(Issue { path: name.to_owned(), problem: problem.clone() })
-        }
+        Err(problem) if is_bracketed => Err(Issue::new(name, problem.clone())),
         _ => return Ok(text.to_owned()),
     };
     if applied(text).is_some() { Ok(text.to_owned()) } else { converted }

@@ -172,7 +172,7 @@ impl Link {
             completeness::check_complete(query, fragment)?;
             let problem =
                 "expected a link with ?lab=... or #s1=..., found no scenario in this link";
-            return Err(Issue { path: shorten(text), problem: problem.to_owned() }.into());
+            return Err(Issue::new(shorten(text), problem).into());
         }
         let link = open(query, fragment);
         if link.problems.is_empty() { Ok(link) } else { Err(Issues(link.problems)) }
@@ -248,9 +248,8 @@ impl Link {
             }
             _ => return self.apply_setting(name, value),
         };
-        let issue = expected_format.map(|allowed| Issue {
-            path: name.to_owned(),
-            problem: format!("expected {allowed}, found \"{}\"", shorten(value)),
+        let issue = expected_format.map(|allowed| {
+            Issue::new(name, format!("expected {allowed}, found \"{}\"", shorten(value)))
         });
         self.problems.extend(issue);
     }
@@ -271,7 +270,7 @@ impl Link {
         if let Err(problems) = self.try_inject_faults(packed) {
             self.document = backup;
             let path = || "x".to_owned();
-            let issues = problems.into_iter().map(|problem| Issue { path: path(), problem });
+            let issues = problems.into_iter().map(|problem| Issue::new(path(), problem));
             self.problems.extend(issues);
         }
     }
@@ -333,12 +332,12 @@ fn with_fragment_path(mut issues: Issues) -> Issues {
 /// The error for a link that has both a lab name and a whole scenario.
 fn unused_lab_issue(lab: &str) -> Issue {
     let lab_name = shorten(lab);
-    Issue {
-        path: "lab".to_owned(),
-        problem: format!(
+    Issue::new(
+        "lab",
+        format!(
             "expected the link to contain either a lab name or a scenario, found both; the lab \"{lab_name}\" was ignored"
         ),
-    }
+    )
 }
 
 /// The error for a duplicate link parameter. Its first value is used.
@@ -348,7 +347,7 @@ fn duplicate_parameter_issue(name: &str) -> Issue {
     let problem = format!(
         "expected this parameter{scope} once in the link, found it twice; the first value is used"
     );
-    Issue { path: shorten(name), problem }
+    Issue::new(shorten(name), problem)
 }
 
 fn with_short_path(mut issue: Issue) -> Issue {
@@ -376,14 +375,14 @@ fn load_base_scenario(
     }
     if !fragment.is_empty() {
         let problem = "expected the link's fragment to start with #s1=, found an unknown format; the link may come from a newer Netsplit";
-        problems.push(Issue { path: "#".to_owned(), problem: problem.to_owned() });
+        problems.push(Issue::new("#", problem));
     }
     let Some(id) = lab else { return fallback() };
     match find(id) {
         Ok(document) => (Some(id.to_owned()), document),
         Err(problem) => {
             let path = "lab".to_owned();
-            problems.push(Issue { path, problem });
+            problems.push(Issue::new(path, problem));
             fallback()
         }
     }

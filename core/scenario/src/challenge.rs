@@ -137,7 +137,7 @@ impl EditableMask<'_> {
                 let found = map.get(key).unwrap_or(&Value::Null);
                 let check_result = self.check_range(rule, &path, found);
                 if let Err(problem) = check_result.and_then(|()| self.check_values(rule, found)) {
-                    issues.0.push(Issue { path, problem });
+                    issues.0.push(Issue::new(path, problem));
                 }
             }
         }

@@ -36,7 +36,7 @@ pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issu
         planner::slos::parse_objective(text, &scenario, &runner::catalogue()).map_err(
             |problem| {
                 let path = name.to_owned();
-                Issue { path, problem }
+                Issue::new(path, problem)
             },
         )?;
     }

@@ -72,6 +72,7 @@ fn struct_to_interface(item: &ItemStruct) -> (String, Vec<String>) {
             .find(|(parent, field, _, _)| *parent == struct_name && *field == name);
         let (help, ts_type) = match (restored_field, serde_arguments(&field.attrs).as_deref()) {
             (Some((_, _, help, kind)), Some("skip")) => ((*help).to_owned(), (*kind).to_owned()),
+            (None, Some("skip")) => continue,
             (None, None) => (doc_text(&field.attrs), to_typescript(&field.ty, &mut used_types)),
             (_, other) => panic!("{struct_name}.{name}: serde's {other:?} is not known here"),
         };

@@ -19,7 +19,7 @@ pub(crate) fn warning_list(caveats: &[&Caveat]) -> Html {
 
 /// Formats a validation error, using the standard key names in its path.
 pub(crate) fn issue_text(issue: &Issue) -> String {
-    Issue { path: standard_path(&issue.path), problem: issue.problem.clone() }.to_string()
+    Issue::new(standard_path(&issue.path), issue.problem.clone()).to_string()
 }
 
 /// Lists the validation errors, if any.

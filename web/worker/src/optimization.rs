@@ -32,7 +32,7 @@ impl Over {
     /// If the values cannot be parsed. The error names the argument.
     pub fn axis(&self) -> Result<Axis, Issue> {
         let path = self.argument();
-        Axis::parse(&path).map_err(|problem| Issue { path, problem })
+        Axis::parse(&path).map_err(|problem| Issue::new(path, problem))
     }
 }
 

@@ -193,7 +193,7 @@ impl Space {
             };
             let path = axis.name.clone();
             let problem = problem.to_owned();
-            return Err(Issue { path, problem }.into());
+            return Err(Issue::new(path, problem).into());
         }
         let lengths = axes.iter().map(|axis| axis.values.len() as u64);
         let size = u32::try_from(lengths.fold(1, u64::saturating_mul)).unwrap_or(u32::MAX);
@@ -229,7 +229,7 @@ impl Space {
                 let problem =
                     format!("{other} and {name} both set {path}; put all its values in one list");
                 let path = name.clone();
-                return Err(Issue { path, problem }.into());
+                return Err(Issue::new(path, problem).into());
             }
         }
         Ok(())

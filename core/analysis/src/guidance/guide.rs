@@ -119,7 +119,7 @@ impl Guide {
     pub fn complete(&self, given: &Answers) -> Result<Answers, Issues> {
         let mut issues = Issues::default();
         let mut add_issue = |id: &str, problem: String| {
-            issues.0.push(Issue { path: shorten(id), problem });
+            issues.0.push(Issue::new(shorten(id), problem));
         };
         for (id, answer) in given {
             let Some(question) = self.questions.iter().find(|question| question.id == *id) else {

@@ -199,6 +199,6 @@ impl Reference {
     }
 
     fn issue(&self, part: &str, problem: &str) -> Issue {
-        Issue { path: format!("{}: {part}", self.name), problem: problem.to_owned() }
+        Issue::new(format!("{}: {part}", self.name), problem)
     }
 }

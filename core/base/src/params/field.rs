@@ -6,12 +6,11 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value, json};
 
 use super::issue::shorten;
-use super::key_log::UnknownKey;
 use super::suggestion::{
     NameSource, describe_valid_names, nearest, nearest_key, unknown_key, unknown_name_message,
 };
 use super::terms::option_of;
-use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Ratio};
+use super::{Bytes, Declaration, Issue, Issues, Kind, Money, Param, Path, Rate, Ratio};
 use crate::random::Distribution;
 use crate::time::Span;
 
@@ -244,11 +243,9 @@ impl<'a> Object<'a> {
                 || *name == SCHEMA && self.path.as_str().is_empty()
         };
         for name in self.map.keys().filter(|name| !is_known(name)).take(issues.room()) {
-            let path = self.path.child(name);
-            issues.add(&path, unknown_key(name, &self.known_keys));
-            path.key_log.record(UnknownKey {
-                path: path.as_str().to_owned(),
-                known_keys: self.known_keys.clone(),
+            issues.0.push(Issue {
+                valid_keys: Some(self.known_keys.clone()),
+                ..Issue::new(self.path.child(name).as_str(), unknown_key(name, &self.known_keys))
             });
         }
     }

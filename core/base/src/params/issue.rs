@@ -4,15 +4,11 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::key_log::KeyLog;
-
 /// The dotted path of a value in a JSON document, such as `nodes.app.concurrency`.
 #[derive(Clone, PartialEq, Eq, Hash, Default, Debug, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Path {
     text: String,
-    #[serde(skip)]
-    pub(super) key_log: KeyLog,
 }
 
 /// A validation error and its location.
@@ -22,6 +18,9 @@ pub struct Issue {
     pub path: String,
     /// The error message: what was expected and what was found.
     pub problem: String,
+    /// If the value's key is unknown, the keys that its object declares.
+    #[serde(skip)]
+    pub valid_keys: Option<Vec<&'static str>>,
 }
 
 /// The validation errors found in a document.
@@ -42,7 +41,7 @@ impl Path {
     pub fn child(&self, name: &str) -> Self {
         let name = shorten(name);
         let text = if self.text.is_empty() { name } else { [self.text.as_str(), &name].join(".") };
-        Self { text, key_log: self.key_log.clone() }
+        Self { text }
     }
 
     /// The path as text.
@@ -55,7 +54,7 @@ impl Issues {
     /// Records a validation error at `path`. Errors after the first 20 are dropped.
     pub fn add(&mut self, path: &Path, problem: impl Into<String>) {
         if self.0.len() < MAX_ISSUES {
-            self.0.push(Issue { path: path.text.clone(), problem: problem.into() });
+            self.0.push(Issue::new(path.as_str(), problem));
         }
     }
 
@@ -86,9 +85,14 @@ impl From<Issue> for Issues {
 }
 
 impl Issue {
+    /// Creates a validation error at a dotted path.
+    pub fn new(path: impl Into<String>, problem: impl Into<String>) -> Self {
+        Self { path: path.into(), problem: problem.into(), valid_keys: None }
+    }
+
     /// Creates a validation error with an empty path, which applies to the whole document.
     pub fn whole(problem: impl Into<String>) -> Self {
-        Self { path: String::new(), problem: problem.into() }
+        Self::new("", problem)
     }
 }
 

@@ -15,7 +15,6 @@ pub(crate) mod example;
 mod excluded;
 mod field;
 mod issue;
-pub(crate) mod key_log;
 pub(crate) mod suggestion;
 mod terms;
 mod unit;

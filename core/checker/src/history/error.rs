@@ -4,5 +4,5 @@ use netsplit_base::params::Issue;
 
 /// Creates an error located at `line` of the history file.
 pub(super) fn error_at_line(line: u32, problem: impl Into<String>) -> Issue {
-    Issue { path: format!("line {line}"), problem: problem.into() }
+    Issue::new(format!("line {line}"), problem.into())
 }

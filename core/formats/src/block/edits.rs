@@ -23,7 +23,7 @@ pub(super) fn of_keys(keys: &Keys) -> Changes {
 pub(super) fn apply(original: &Document, changes: &Changes) -> Result<Document, Issues> {
     let root = Path::root();
     let base = without_faults(original, &changes.removed)
-        .map_err(|problem| Issue { path: "without_faults".to_owned(), problem })?;
+        .map_err(|problem| Issue::new("without_faults", problem))?;
     let mut document = with_settings(&base, &changes.settings, &root.child("set"))?;
     check_length(changes.added.len(), &root.child("faults"))?;
     for (index, fault) in changes.added.iter().enumerate() {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::internal::{logged_keys, nearest_key, with_key_log};
+use netsplit_base::internal::nearest_key;
 use netsplit_base::params::{self, Field, Issue, Issues, Path, declare, nearest, shorten};
 use netsplit_base::time::Span;
 use netsplit_model::internal::read_list;
@@ -126,7 +126,7 @@ pub(super) fn split_block(value: Value) -> Result<(Keys, Source, Value), Issues>
     let keys: Keys = params::read(&block_keys.into())?;
     let error_at = |path: &str, problem: String| {
         let path = path.to_owned();
-        Err(Issue { path, problem }.into())
+        Err(Issue::new(path, problem).into())
     };
     if keys.controls.is_some() && keys.sliders.is_some() {
         let problem = "expected control names in `controls` or in `sliders`, found both";
@@ -181,11 +181,12 @@ pub(super) fn add_suggestions(mut issues: Issues) -> Issues {
 }
 
 fn resembles_no_scenario_key(key: &str) -> bool {
-    let root = with_key_log(&Path::root());
+    let mut issues = Issues::default();
     let mut probe = Value::Null;
     probe[key] = true.into();
-    Scenario::read(&probe, &root, &mut Issues::default());
-    logged_keys(&root).iter().any(|unknown| nearest_key(key, &unknown.known_keys).is_none())
+    Scenario::read(&probe, &Path::root(), &mut issues);
+    let mut valid_keys = issues.0.iter().filter_map(|issue| issue.valid_keys.as_ref());
+    valid_keys.any(|keys| nearest_key(key, keys).is_none())
 }
 
 /// Expands the short forms used in HTML attributes: `a,b` for a list, and 0 or 1 for a boolean.

@@ -125,6 +125,6 @@ impl Block {
             Source::File(_) => "src",
         };
         let path = path.to_owned();
-        Issue { path, problem }.into()
+        Issue::new(path, problem).into()
     }
 }

@@ -120,7 +120,7 @@ impl Importer {
         let is_gzip = input.fill_buf().is_ok_and(|start| start.starts_with(&gzip::MAGIC));
         let input: Box<dyn Read> =
             if is_gzip { Box::new(gzip::BoundedGzipReader::new(input)) } else { Box::new(input) };
-        let issue = |problem: String| Issue { path: name.to_owned(), problem };
+        let issue = |problem: String| Issue::new(name, problem);
         match self.read_file(name, Decoder::new(input)) {
             Ok(contents) => self.files.push(FileRead { name: name.to_owned(), contents }),
             Err(FileError::Unrelated(problem)) => {

@@ -135,7 +135,7 @@ pub fn without_faults(document: &Document, indexes: &[u32]) -> Result<Document, 
 
 /// Applies the value of [`WITHOUT_FAULTS`].
 pub(super) fn remove_faults(document: &mut Document, list: &str) -> Result<(), Issue> {
-    let issue = |problem| Issue { path: WITHOUT_FAULTS.to_owned(), problem };
+    let issue = |problem| Issue::new(WITHOUT_FAULTS, problem);
     let malformed =
         |_| issue(format!("expected fault indexes such as 0,2, found \"{}\"", shorten(list)));
     let indexes: Vec<u32> =

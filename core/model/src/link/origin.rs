@@ -126,7 +126,7 @@ impl Link {
                 format!("expected an engine version such as {ENGINE}, found \"{}\"", shorten(value))
             }
         };
-        self.problems.push(Issue { path: "e".to_owned(), problem });
+        self.problems.push(Issue::new("e", problem));
     }
 }
 

@@ -65,9 +65,11 @@ impl Link {
         view.retain(|(name, value)| {
             let allowed = self.expected_if_invalid(name, value);
             let is_valid = allowed.is_none();
-            self.problems.extend(allowed.map(|allowed| Issue {
-                path: name.clone(),
-                problem: format!("expected {allowed}, found \"{}\"", shorten(value)),
+            self.problems.extend(allowed.map(|allowed| {
+                Issue::new(
+                    name.clone(),
+                    format!("expected {allowed}, found \"{}\"", shorten(value)),
+                )
             }));
             is_valid
         });
@@ -203,7 +205,7 @@ impl Link {
         {
             let problem = format!("expected a time after `from` ({from}), found {to}");
             self.view.retain(|(name, _)| name != "to");
-            self.problems.push(Issue { path: "to".to_owned(), problem });
+            self.problems.push(Issue::new("to", problem));
         }
     }
 }

@@ -30,7 +30,7 @@ impl<'a> SliderEdit<'a> {
 
     /// Adds, edits or removes a slider's entry. `name` is the slider's name as the user has written it.
     pub(super) fn assign(&mut self, name: &str, text: &str) -> Result<(), Issue> {
-        let to_issue = |problem| Issue { path: name.to_owned(), problem };
+        let to_issue = |problem| Issue::new(name, problem);
         let Some(slider) = PartSlider::try_parse(name).transpose().map_err(to_issue)? else {
             return Err(to_issue("expected the name of a part's slider".to_owned()));
         };
@@ -67,7 +67,7 @@ impl<'a> SliderEdit<'a> {
         } else if count > MAX_FAULTS {
             let problem =
                 format!("expected at most {MAX_FAULTS} faults and sliders, found {count}");
-            Err(Issue { path: "faults".to_owned(), problem })
+            Err(Issue::new("faults", problem))
         } else {
             self.document.set("faults", if count == 0 { Value::Null } else { self.faults.into() })
         }
@@ -91,7 +91,7 @@ pub(super) fn check_one_value(settings: &[(String, String)]) -> Result<(), Issue
                 shorten(text),
                 shorten(other)
             );
-            issues.0.push(Issue { path: name.clone(), problem });
+            issues.0.push(Issue::new(name.clone(), problem));
         }
     }
     issues.or(())

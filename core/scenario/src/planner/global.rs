@@ -78,12 +78,12 @@ pub(super) fn with_load_factor(scenario: &Scenario) -> Result<Cow<'_, Scenario>,
             }
         };
         if let Some(limit) = exceeded_limit {
-            return Err(Issue {
-                path: "global.load".to_owned(),
-                problem: format!(
+            return Err(Issue::new(
+                "global.load",
+                format!(
                     "expected at most {limit} for the workload of {name}; lower the load factor"
                 ),
-            }
+            )
             .into());
         }
     }

@@ -114,7 +114,7 @@ fn add_route(shape: &mut Shape, name: String, from: u16, to: u16) -> Result<u16,
         let problem = format!(
             "expected at most {MAX_LINKS} links between instances, found {link_count}; use fewer replicas"
         );
-        return Err(Issue { path: format!("calls.{name}"), problem }.into());
+        return Err(Issue::new(format!("calls.{name}"), problem).into());
     }
     let endpoints = shape.topology.nodes[to as usize].endpoints();
     let previous_route = shape.routes.last();

@@ -154,5 +154,5 @@ pub(super) fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
 }
 
 fn issue_at(path: &str, problem: &str) -> Issue {
-    Issue { path: shorten(path), problem: problem.to_owned() }
+    Issue::new(shorten(path), problem)
 }

@@ -163,7 +163,7 @@ fn apply_control(
     control: &Control,
     text: &str,
 ) -> Result<(), Issue> {
-    let to_issue = |problem: String| Issue { path: control.name.clone(), problem };
+    let to_issue = |problem: String| Issue::new(control.name.clone(), problem);
     let json = scenario.write();
     if let Some(problem) = unmet_condition(control, &json) {
         return Err(to_issue(problem));

@@ -77,7 +77,7 @@ impl Document {
     /// # Errors
     /// If it is not an object, or of a version that this engine does not know.
     pub fn from_value(value: Value) -> Result<Self, Issues> {
-        let version_error = |problem: String| Err(Issue { path: "v".to_owned(), problem }.into());
+        let version_error = |problem: String| Err(Issue::new("v", problem).into());
         if !value.is_object() {
             return Err(Issue::whole(
                 "expected a scenario { \"v\": 1, ... }, found JSON that is not an object",
@@ -179,8 +179,7 @@ impl Document {
     }
 
     fn set_canonical(&mut self, path: &str, value: Value) -> Result<(), Issue> {
-        let path_error =
-            |problem: &str| Issue { path: path.to_owned(), problem: problem.to_owned() };
+        let path_error = |problem: &str| Issue::new(path, problem);
         let (parent, name) = path.rsplit_once('.').unwrap_or(("", path));
         let mut current = self.value_mut();
         for part in parent.split('.').filter(|part| !part.is_empty()) {

@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 
-use netsplit_base::internal::{logged_keys, with_key_log};
 use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
 use serde_json::Value;
 
@@ -14,7 +13,6 @@ impl Field for Scenario {
     const KIND: Kind = Kind::Group;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
-        let path = &with_key_log(path);
         let mut completed_value = Cow::Borrowed(value);
         fault::set_default_restart_order(&mut completed_value);
         let mut object = Object::open(&completed_value, path, issues)?;
@@ -25,7 +23,7 @@ impl Field for Scenario {
         recorded::check(&mut object, issues);
         question::check_keys(&mut object, issues);
         object.close(issues);
-        unknown_keys::improve_messages(value, &logged_keys(path), issues);
+        unknown_keys::improve_messages(value, issues);
         scenario
     }
 

@@ -97,7 +97,7 @@ pub(super) fn assign_parameter(
     name: &str,
     text: &str,
 ) -> Result<(), Issue> {
-    let to_issue = |problem: String| Issue { path: name.to_owned(), problem };
+    let to_issue = |problem: String| Issue::new(name, problem);
     let path = document.path_with_fault_names(name);
     if let Some(steps) = path.strip_suffix(".order")
         && let Some(reordered_steps) = step_order::rearranged(document, steps, text)

@@ -85,13 +85,13 @@ pub(super) fn describe(schema: &mut Value) {
 /// Merges a JSON object into the positions. `null` removes an entry.
 pub(super) fn merge_positions(document: &mut Document, text: &str) -> Result<(), Issue> {
     let Ok(Value::Object(entries)) = read_json(text.as_bytes()) else {
-        return Err(Issue {
-            path: POSITIONS.to_owned(),
-            problem: format!(
+        return Err(Issue::new(
+            POSITIONS,
+            format!(
                 "expected a JSON object such as {{\"app\": [120, -40]}}, found \"{}\"",
                 shorten(text)
             ),
-        });
+        ));
     };
     let mut positions = document.position_entries();
     for (name, value) in entries {

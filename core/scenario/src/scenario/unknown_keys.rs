@@ -1,6 +1,6 @@
 //! Improves "unknown key" errors using the object's aliases, which its declared struct does not know about.
 
-use netsplit_base::internal::{MAX_LISTED_NAMES, UnknownKey, nearest_key};
+use netsplit_base::internal::{MAX_LISTED_NAMES, nearest_key};
 use netsplit_base::params::{Issues, STANDARD_TERMS, is_same_term, shorten, unknown_key};
 use serde_json::Value;
 
@@ -41,10 +41,10 @@ const NEARBY_KEYS: &[(&[&str], &[&str], &str)] = &[
     (&["store"], &["reads", "election_timeout", "heartbeat", "read_quorum", "write_quorum"], "its `replication`"),
 ];
 
-pub(super) fn improve_messages(scenario: &Value, keys: &[UnknownKey], issues: &mut Issues) {
+pub(super) fn improve_messages(scenario: &Value, issues: &mut Issues) {
     for issue in &mut issues.0 {
-        if let Some(key) = keys.iter().find(|key| key.path == issue.path)
-            && let Some(problem) = improved_message(scenario, &key.path, &key.known_keys)
+        if let Some(valid_keys) = &issue.valid_keys
+            && let Some(problem) = improved_message(scenario, &issue.path, valid_keys)
         {
             issue.problem = problem;
         } else if let Some(example) = value_example(scenario, &issue.path) {

@@ -299,5 +299,5 @@ fn remove_fault(document: &mut Document, index: u32) -> Result<(), Issues> {
 }
 
 fn missing_item_error(list: &str, index: u32) -> Issue {
-    Issue { path: format!("{list}.{index}"), problem: "this item no longer exists".to_owned() }
+    Issue::new(format!("{list}.{index}"), "this item no longer exists".to_owned())
 }

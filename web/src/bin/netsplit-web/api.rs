@@ -305,7 +305,7 @@ fn invalid_value(path: &str, found: &JsValue, allowed: &str) -> Issues {
         |text| format!("\"{text}\""),
     );
     let problem = format!("expected {allowed}, found {found}");
-    Issue { path: path.to_owned(), problem }.into()
+    Issue::new(path, problem).into()
 }
 
 /// Converts a summary to an object. Chart values become arrays, with `null` for missing measurements.

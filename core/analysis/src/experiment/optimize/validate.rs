@@ -69,7 +69,7 @@ pub(super) fn check_space(
         let problem = r#"expected at least one SLO to meet, found none; add one, such as "objectives": [{ "want": "p99 <= 250ms" }]"#;
         let path = "objectives".to_owned();
         let problem = problem.to_owned();
-        return Err(Issue { path, problem }.into());
+        return Err(Issue::new(path, problem).into());
     }
     // The optimizer skips invalid combinations, but a value that is invalid in every combination is an input error.
     let mut valid_settings: SortedSet<_> = first_design.0.into_iter().collect();
@@ -96,7 +96,7 @@ pub(crate) fn require_fault_targets(design: Design) -> Result<Design, Issues> {
         Some(notice) => {
             let path = notice.path.clone();
             let problem = notice.problem.clone();
-            Err(Issue { path, problem }.into())
+            Err(Issue::new(path, problem).into())
         }
         None => Ok(design),
     }

@@ -262,8 +262,8 @@ fn unsupported_error(
     guarantee: Guarantee,
     expected: &str,
 ) -> Issue {
-    Issue {
-        path: format!("line {}", operation.source),
-        problem: format!("expected {expected} for the {} check, {found}", guarantee.name()),
-    }
+    Issue::new(
+        format!("line {}", operation.source),
+        format!("expected {expected} for the {} check, {found}", guarantee.name()),
+    )
 }

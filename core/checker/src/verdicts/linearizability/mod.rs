@@ -190,15 +190,15 @@ pub(super) fn reject_unsupported(history: &History, options: &Options) -> Result
     let is_unsupported = |operation: &&Operation| !model.allows(&operation.call);
     match history.operations.iter().find(is_unsupported) {
         None => Ok(()),
-        Some(operation) => Err(Issue {
-            path: explain::format_location(history, operation),
-            problem: format!(
+        Some(operation) => Err(Issue::new(
+            explain::format_location(history, operation),
+            format!(
                 "expected {2} for model {1}, found {0}",
                 operation.call,
                 model.name(),
                 model.operation_names()
             ),
-        }),
+        )),
     }
 }
 

@@ -220,21 +220,21 @@ pub(super) fn check_with_anomalies(
 
 /// The error for an unsupported operation.
 fn unsupported_error(step: &WorkloadOperation, expected: &str) -> Issue {
-    Issue {
-        path: format!("line {}", step.line),
-        problem: format!("expected {expected}, found operation {}", step.function),
-    }
+    Issue::new(
+        format!("line {}", step.line),
+        format!("expected {expected}, found operation {}", step.function),
+    )
 }
 
 /// The error for an operation with an invalid value.
 fn invalid_value_error(step: &WorkloadOperation, expected: &str) -> Issue {
-    Issue {
-        path: format!("line {}", step.line),
-        problem: format!(
+    Issue::new(
+        format!("line {}", step.line),
+        format!(
             "expected {expected}, found something else as the value of this {} operation",
             step.function
         ),
-    }
+    )
 }
 
 /// The items of the list that an operation returned.

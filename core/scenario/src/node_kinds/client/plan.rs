@@ -79,10 +79,8 @@ impl NodeKind for Client {
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let workload = &resolver.scenario.workload[resolver.name];
-        let mix = resolve_mix(workload.mix(), resolver).map_err(|problem| Issue {
-            path: format!("workload.{}.mix", resolver.name),
-            problem,
-        })?;
+        let mix = resolve_mix(workload.mix(), resolver)
+            .map_err(|problem| Issue::new(format!("workload.{}.mix", resolver.name), problem))?;
         Ok(NodeSettings {
             workload: Some(WorkloadSettings {
                 load: resolve_load(workload),
