@@ -3,9 +3,7 @@
 use netsplit_core::experiment;
 use netsplit_core::internal::analysis::default_caveats;
 use netsplit_core::internal::base::CaveatCode;
-use netsplit_core::internal::scenario::evaluate;
 use netsplit_core::internal::scenario::tested::confidence;
-use netsplit_core::observer::EvaluationContext;
 use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
@@ -277,10 +275,8 @@ fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sa
     let caveat_for_seed = |seed| {
         let run = experiment::run(&labs::document(design_with_defaults(seed)), seed)
             .expect("a valid scenario");
-        let mut caveats = evaluate(&EvaluationContext::new(&run.plan, &run.recording))
-            .1
-            .into_iter()
-            .chain(default_caveats(&run, seed));
+        let defaults = default_caveats(&run, seed);
+        let mut caveats = run.summary.caveats.into_iter().chain(defaults);
         caveats.find(|caveat| {
             matches!(caveat.code, CaveatCode::UnsetDefault | CaveatCode::NotExercised)
         })

@@ -91,7 +91,7 @@ fn link_of(block: &str) -> Link {
 
 /// Each figure and chart, as `render` saves it.
 fn single_pictures(link: &Link) -> Vec<(String, Scene)> {
-    let (run, _) = run_link(link).unwrap();
+    let run = run_link(link).unwrap();
     let renderer = Renderer::new(&link.document, &run, None, None).unwrap();
     let ids = figures::names(&run.plan).into_iter().map(|name| name.id).chain([DIAGRAM.to_owned()]);
     let mut scenes = Vec::new();
@@ -290,7 +290,7 @@ fn the_description_of_an_architecture_has_only_the_numbers_that_are_drawn() {
 #[test]
 fn the_chart_of_a_screen_names_each_incident() {
     let link = link_of(&design(BACKENDS[0]));
-    let (run, _) = run_link(&link).unwrap();
+    let run = run_link(&link).unwrap();
     let incidents: Vec<_> =
         run.summary.faults.iter().filter(|fault| fault.is_ever_active()).collect();
     assert_eq!(incidents.len(), 2);

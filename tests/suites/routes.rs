@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::base::CaveatCode;
 use netsplit_core::internal::engine::accesses as recorded_accesses;
-use netsplit_core::observer::EvaluationContext;
 use netsplit_core::run_export::Format;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::verdicts::checker::{CheckOptions, check};
@@ -187,11 +186,7 @@ fn a_failover_loses_the_commits_of_two_phase_commit_unless_replication_is_synchr
 }
 
 fn warning_codes(design: &Value) -> Vec<CaveatCode> {
-    let run = run(design);
-    let (_, caveats) = netsplit_core::internal::scenario::evaluate(&EvaluationContext::new(
-        &run.plan,
-        &run.recording,
-    ));
+    let caveats = run(design).summary.caveats;
     caveats.iter().filter(|caveat| caveat.slo.is_some()).map(|caveat| caveat.code).collect()
 }
 

@@ -110,11 +110,7 @@ fn meets_all_slos(name: &str, summary: &Summary) -> bool {
 fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
     let is_lesson = tries.iter().any(|step| step.answer.contains("warning"));
     for slo in &summary.objectives {
-        let prefix = format!("Warning for {}: ", slo.want);
-        let warning = summary
-            .notices
-            .iter()
-            .find(|notice| slo.holds == CheckOutcome::Yes && notice.starts_with(&prefix));
+        let warning = summary.caveats_of(Some(&slo.want)).find(|_| slo.holds == CheckOutcome::Yes);
         assert!(is_lesson || warning.is_none(), "{name}: {warning:?}");
     }
 }

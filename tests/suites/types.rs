@@ -11,7 +11,8 @@ const DECLARATIONS_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/
 const GENERATED_MARKER: &str = "// Made from the core from here on.\n";
 
 /// Sources that define the contents of a summary.
-const SOURCES: [&str; 5] = [
+const SOURCES: [&str; 6] = [
+    include_str!("../../core/base/src/caveat.rs"),
     include_str!("../../core/base/src/summary.rs"),
     include_str!("../../core/base/src/unit.rs"),
     include_str!("../../core/base/src/panel.rs"),

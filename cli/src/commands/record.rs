@@ -13,7 +13,7 @@ use crate::progress::Progress;
 /// If the scenario is invalid, or the run recorded no data for this format.
 pub(super) fn export_recording(args: &arguments::Record) -> Result<CheckOutcome, Issues> {
     let link = args.selection.load()?;
-    let (run, _) = super::run::run_with_progress(&link)?;
+    let run = super::run::run_with_progress(&link)?;
     let text = Progress::spinner("exporting").finish_after(|| args.format.write(&run));
     let truncation = run.summary.truncated.as_ref();
     if truncation.is_some() {

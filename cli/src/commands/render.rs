@@ -109,7 +109,7 @@ fn draw_stage(args: &Render, link: &Link, times: &RenderTimes) -> Result<Option<
 
 /// `None` if the run is truncated.
 fn draw_figure(args: &Render, link: &Link, times: &RenderTimes) -> Result<Option<String>, Issues> {
-    let (run, _) = super::run::run_with_progress(link)?;
+    let run = super::run::run_with_progress(link)?;
     let draw = || Progress::spinner("drawing").finish_after(|| draw(args, link, &run, times));
     run.summary.truncated.is_none().then(draw).transpose()
 }

@@ -6,7 +6,6 @@ use std::time::Duration;
 use netsplit_core::experiment;
 use netsplit_core::guidance::Job;
 use netsplit_core::internal::analysis::{Diagnosis, MAX_EVENTS_TO_TRACE};
-use netsplit_core::internal::base::Caveat;
 use netsplit_core::internal::scenario::evaluate;
 use netsplit_core::link::Link;
 use netsplit_core::observer::EvaluationContext;
@@ -42,14 +41,13 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         simulation = simulation.with_budget(events);
     }
     let is_timed_out = start_deadline_timer(time_limit);
-    let (finished_run, caveats) = simulate(plan, simulation, &is_timed_out);
+    let finished_run = simulate(plan, simulation, &is_timed_out);
     let mut diagnosis = Diagnosis::default();
     if !run.no_diagnosis {
         diagnosis = diagnose(&link, &finished_run, Depth::Report, &is_timed_out);
     } else if !is_timed_out() {
         diagnosis = Diagnosis::minimal(&finished_run, link.seed);
     }
-    diagnosis.caveats.splice(0..0, caveats);
     let report = Report::new(&finished_run, &scenario, link.seed, diagnosis);
     let write_results = [
         junit.map(|file| files::write(file, &report::junit_xml(&report))),
@@ -69,11 +67,11 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         .or(report.summary.outcome() == CheckOutcome::Yes)
 }
 
-/// Like [`experiment::run`], with a progress bar and the caveats of the run's evaluation.
+/// Like [`experiment::run`], with a progress bar.
 ///
 /// # Errors
 /// If the scenario is invalid.
-pub(super) fn run_with_progress(link: &Link) -> Result<(experiment::Run, Vec<Caveat>), Issues> {
+pub(super) fn run_with_progress(link: &Link) -> Result<experiment::Run, Issues> {
     let plan = Arc::new(experiment::plan(&link.document)?);
     let simulation = experiment::simulation(&plan, link.seed, None);
     Ok(simulate(plan, simulation, &|| false))
@@ -83,11 +81,11 @@ fn simulate(
     plan: Arc<Plan>,
     simulation: Simulation,
     is_timed_out: &dyn Fn() -> bool,
-) -> (experiment::Run, Vec<Caveat>) {
+) -> experiment::Run {
     let recording = Arc::new(simulate_in_slices(simulation, is_timed_out));
     let _progress = Progress::spinner("checking the run");
-    let (summary, caveats) = evaluate(&EvaluationContext::new(&plan, &recording));
-    (experiment::Run { plan, recording, summary }, caveats)
+    let summary = evaluate(&EvaluationContext::new(&plan, &recording));
+    experiment::Run { plan, recording, summary }
 }
 
 /// What a diagnosis is for.
@@ -188,7 +186,7 @@ mod tests {
     ) -> (Summary, Digest) {
         let plan = Arc::new(experiment::plan(document).unwrap());
         let simulation = experiment::simulation(&plan, seed, None);
-        let (run, _) = simulate(plan, simulation, &start_deadline_timer(limit));
+        let run = simulate(plan, simulation, &start_deadline_timer(limit));
         (run.summary, run.recording.digest())
     }
 

@@ -5,7 +5,6 @@ use std::sync::OnceLock;
 
 use netsplit_core::experiment::seeds::{Design, Domain, Estimate, RunResults};
 use netsplit_core::guidance::Job;
-use netsplit_core::internal::analysis::{run_design_with_caveats, run_job_with_caveats};
 use netsplit_core::internal::base::{Caveat, CaveatCode};
 use netsplit_core::internal::scenario::plan_caveats;
 use netsplit_core::link::DEFAULT_SEED;
@@ -121,8 +120,8 @@ pub(super) fn run_seed(
     if seed != DEFAULT_SEED {
         return (metrics.map_or_else(|| design.run(seed), |ids| design.run_for(seed, ids)), None);
     }
-    let (answers, caveats) = run_design_with_caveats(design, seed, metrics);
-    (answers, Some(run_only_caveats(design.plan(), &caveats)))
+    let (answers, summary) = design.run_diagnosed(seed, metrics);
+    (answers, Some(run_only_caveats(design.plan(), &summary.caveats)))
 }
 
 /// Runs the jobs of `lint` or `report` in parallel. Their very first job is the baseline, whose caveats go into `baseline_caveats`.
@@ -135,8 +134,8 @@ pub(super) fn run_jobs(
         if index > 0 || baseline_caveats.get().is_some() {
             return job.run();
         }
-        let (summary, caveats) = run_job_with_caveats(job);
-        baseline_caveats.get_or_init(|| run_only_caveats(job.plan(), &caveats));
+        let summary = job.run_diagnosed();
+        baseline_caveats.get_or_init(|| run_only_caveats(job.plan(), &summary.caveats));
         summary
     };
     jobs.par_iter().enumerate().map(|(index, job)| progress.run_step(|| run(index, job))).collect()

@@ -21,12 +21,12 @@ use crate::{arguments, report};
 pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
     let link = args.selection.load()?;
     super::study::print_caveats(&link.document);
-    let (run, mut caveats) = super::run::run_with_progress(&link)?;
-    let mut diagnosis = match args.request {
+    let run = super::run::run_with_progress(&link)?;
+    let diagnosis = match args.request {
         Some(_) => Diagnosis::of(&run, link.seed),
         None => super::run::diagnose(&link, &run, super::run::Depth::Causes, &|| false),
     };
-    caveats.append(&mut diagnosis.caveats);
+    let caveats = [&run.summary.caveats[..], &diagnosis.caveats].concat();
     super::study::print_run_caveats(&run.plan, &caveats);
     let progress = Progress::spinner("tracing requests");
     if let Some(number) = args.request {

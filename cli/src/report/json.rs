@@ -29,7 +29,7 @@ pub(crate) struct RunJson<'a> {
     curves: BTreeMap<&'a str, &'a [(f64, f64)]>,
     verdicts: Vec<Value>,
     objectives: Vec<SloJson<'a>>,
-    notices: Vec<String>,
+    notices: &'a [String],
     caveats: &'a [Caveat],
     diagnosis: &'a [Answer],
     impact: Option<Value>,
@@ -50,8 +50,11 @@ struct SloJson<'a> {
 
 impl<'a> SloJson<'a> {
     fn new(report: &'a Report, result: &'a ObjectiveResult) -> Self {
-        let warnings =
-            report.caveats_of(Some(&result.want)).map(|warning| warning.text.as_str()).collect();
+        let warnings = report
+            .summary
+            .caveats_of(Some(&result.want))
+            .map(|warning| warning.text.as_str())
+            .collect();
         Self { result, warnings }
     }
 }
@@ -81,8 +84,8 @@ pub(crate) fn run_json(report: &Report) -> RunJson<'_> {
             .collect(),
         verdicts: verdicts_json(summary),
         objectives: summary.objectives.iter().map(slo_json).collect(),
-        notices: report.caveats.iter().filter_map(Caveat::notice).collect(),
-        caveats: &report.caveats,
+        notices: &summary.notices,
+        caveats: &summary.caveats,
         diagnosis: &report.answers,
         impact: report.impact.as_ref().map(impact_json),
         digest: report.digest.to_string(),

@@ -17,8 +17,9 @@ pub(crate) fn junit_xml(report: &Report) -> String {
     let verdict_cases = verdicts.map(|verdict| verdict_case(verdict, &report.summary));
     let mut slo_suite = test_suite(format!("{}: objectives", report.title), slo_cases);
     let impact = report.impact.iter().map(|impact| format!("Impact: {}", impact.text));
-    let notices: Vec<_> =
-        impact.chain(report.caveats_of(None).map(|notice| format!("Notice: {notice}"))).collect();
+    let notices: Vec<_> = impact
+        .chain(report.summary.caveats_of(None).map(|notice| format!("Notice: {notice}")))
+        .collect();
     if !notices.is_empty() {
         slo_suite.set_system_out(notices.join("\n"));
     }
@@ -46,7 +47,7 @@ fn slo_case(slo: &ObjectiveResult, report: &Report) -> TestCase {
         case.status.set_description(super::answer_lines(answer).join("\n"));
     }
     let mut output = Vec::new();
-    for warning in report.caveats_of(Some(&slo.want)) {
+    for warning in report.summary.caveats_of(Some(&slo.want)) {
         case.add_property(("warning", warning.text.as_str()));
         output.push(format!("Warning: {warning}"));
     }

@@ -17,8 +17,7 @@ use std::fmt::Write as _;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::analysis::{Answer, Diagnosis, Fix, Impact};
-use netsplit_core::internal::base::Caveat;
-use netsplit_core::internal::formats::{impact_paragraph, report_with_codes};
+use netsplit_core::internal::formats::impact_paragraph;
 use netsplit_core::recording::Digest;
 use netsplit_core::run_export::markdown_text;
 use netsplit_core::scenario::Scenario;
@@ -37,23 +36,21 @@ pub(crate) struct Report {
     pub(crate) summary: Summary,
     /// Digest of the recording.
     digest: Digest,
-    /// The warnings and notices of the run.
-    pub(crate) caveats: Vec<Caveat>,
     pub(crate) answers: Vec<Answer>,
     impact: Option<Impact>,
 }
 
 impl Report {
-    /// The caveats of `diagnosis` must include those of the run's evaluation.
-    pub(crate) fn new(run: &Run, scenario: &Scenario, seed: u32, mut diagnosis: Diagnosis) -> Self {
-        diagnosis.review.amend(&mut diagnosis.caveats);
+    pub(crate) fn new(run: &Run, scenario: &Scenario, seed: u32, diagnosis: Diagnosis) -> Self {
+        let mut summary = run.summary.clone();
+        summary.edit_caveats(|caveats| caveats.extend(diagnosis.caveats));
+        diagnosis.review.amend(&mut summary);
         Self {
             title: scenario.title.clone(),
             key_metric_ids: scenario.story.tiles.clone(),
             seed,
-            summary: run.summary.clone(),
+            summary,
             digest: run.recording.digest(),
-            caveats: diagnosis.caveats,
             answers: diagnosis.answers,
             impact: diagnosis.review.impact,
         }
@@ -64,11 +61,6 @@ impl Report {
         let has_incident = self.impact.as_ref().is_some_and(|impact| !impact.incidents.is_empty());
         let shows_symptom = is_verbose || !has_incident;
         self.answers.iter().filter(move |answer| answer.slo.is_some() || shows_symptom)
-    }
-
-    /// The warnings of an SLO, or the notices of the run for `None`.
-    fn caveats_of<'a>(&'a self, slo: Option<&'a str>) -> impl Iterator<Item = &'a Caveat> {
-        self.caveats.iter().filter(move |caveat| caveat.is_about(slo))
     }
 
     fn answer_to(&self, slo: &str) -> Option<&Answer> {
@@ -102,5 +94,5 @@ pub(crate) fn markdown_report(report: &Report) -> String {
             }
         }
     }
-    report_with_codes(&report.title, report.seed, &report.summary, &report.caveats, &answers)
+    netsplit_core::run_export::report(&report.title, report.seed, &report.summary, &answers)
 }

@@ -139,7 +139,7 @@ fn write_all_slos(out: &mut Terminal, report: &Report, layout: Layout) {
     let with_room: Vec<_> = unmet.take(layout.max_slos).map(|slo| &slo.want).collect();
     let (detailed, named): (Vec<_>, Vec<_>) = slos.iter().partition(|slo| match slo.holds {
         CheckOutcome::Yes => {
-            !layout.folds_passes || report.caveats_of(Some(&slo.want)).next().is_some()
+            !layout.folds_passes || report.summary.caveats_of(Some(&slo.want)).next().is_some()
         }
         CheckOutcome::No | CheckOutcome::Undecided => with_room.contains(&&slo.want),
     });
@@ -177,7 +177,7 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
     for (answer, members) in groups {
         for slo in &members {
             write_slo(out, &report.summary, slo);
-            for warning in report.caveats_of(Some(&slo.want)) {
+            for warning in report.summary.caveats_of(Some(&slo.want)) {
                 if !printed_warnings.contains(&&warning.text) {
                     printed_warnings.push(&warning.text);
                     out.paragraph("    ", Tone::Warning, "warning: ", &warning.to_string());
@@ -234,9 +234,9 @@ fn write_answer(out: &mut Terminal, answer: &Answer) {
 /// Writes up to `max` of the notices that bear on the SLOs, or of all. Returns the number of the others.
 fn write_notices(out: &mut Terminal, report: &Report, is_verbose: bool, max: usize) -> usize {
     let warns = |notice: &Caveat| {
-        report.caveats.iter().any(|other| other.slo.is_some() && other.text == notice.text)
+        report.summary.caveats.iter().any(|other| other.slo.is_some() && other.text == notice.text)
     };
-    let notices = report.caveats_of(None).filter(|notice| !warns(notice));
+    let notices = report.summary.caveats_of(None).filter(|notice| !warns(notice));
     let (printed, omitted): (Vec<_>, Vec<_>) =
         notices.partition(|notice| is_verbose || bears_on_result(notice, report));
     out.blank_line();

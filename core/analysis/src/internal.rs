@@ -16,11 +16,9 @@ pub use crate::diagnosis::sliced::{DiagnosisJob, RunDiagnosis};
 pub use crate::diagnosis::trigger::Triggers;
 pub use crate::distinct::distinct;
 pub use crate::experiment::claims::run_claims;
-pub use crate::experiment::diagnosis::run_design_with_caveats;
 pub use crate::experiment::lower_bounds::{LowerBounds, is_mean_lower_bound};
 pub use crate::experiment::store::{
     Detail, Picture, PlannedRun, RecordedRun, RunKey, RunStore, StoredRun, View,
 };
-pub use crate::guidance::simulator::run_job_with_caveats;
 pub use crate::guidance::stress::experiments::without_incidents;
 pub use crate::guidance::stress::finding::finding_cause;

@@ -1,6 +1,4 @@
 //! Caveats: the warnings and notices that qualify the results of a run.
-//!
-//! The evaluation of a run returns them beside its [`Summary`](crate::summary::Summary), whose released `notices` hold only their text.
 
 use std::fmt;
 
@@ -74,8 +72,8 @@ impl Caveat {
         self.slo.as_deref() == slo
     }
 
-    /// The caveat as a released notice; `None` for a truncation, which has a separate field.
-    pub fn notice(&self) -> Option<String> {
+    /// The caveat as an entry of a summary's `notices`; `None` for a truncation, which has a separate field.
+    pub(crate) fn notice(&self) -> Option<String> {
         (self.code != CaveatCode::Truncated).then(|| match &self.slo {
             Some(slo) => format!("Warning for {slo}: {}", self.text),
             None => self.text.clone(),

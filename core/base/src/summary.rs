@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::caveat::Caveat;
 use crate::panel::StateTimeline;
 use crate::topology::Topology;
 use crate::unit::Unit;
@@ -37,7 +38,9 @@ pub struct Summary {
     pub objectives: Vec<ObjectiveResult>,
     /// Time span of each fault, in the order of the scenario.
     pub faults: Vec<FaultSpan>,
-    /// Warnings for the user, such as about an injected fault whose target no longer exists.
+    /// The warnings on SLOs and the notices on the whole run, each with its code.
+    pub caveats: Vec<Caveat>,
+    /// The text of the `caveats` other than a truncation, such as a notice that the target of a fault no longer exists.
     pub notices: Vec<String>,
     /// Why the run stopped early, if it reached a resource limit; `None` for a complete run.
     pub truncated: Option<String>,
@@ -283,6 +286,17 @@ impl FaultSpan {
 }
 
 impl Summary {
+    /// Changes the caveats, and derives the notices from them again.
+    pub fn edit_caveats(&mut self, edit: impl FnOnce(&mut Vec<Caveat>)) {
+        edit(&mut self.caveats);
+        self.notices = self.caveats.iter().filter_map(Caveat::notice).collect();
+    }
+
+    /// The warnings on an SLO or, for `None`, the notices on the whole run.
+    pub fn caveats_of<'a>(&'a self, slo: Option<&'a str>) -> impl Iterator<Item = &'a Caveat> {
+        self.caveats.iter().filter(move |caveat| caveat.is_about(slo))
+    }
+
     /// The combined outcome of all objectives (SLOs). A run that stopped early is at best inconclusive.
     pub fn outcome(&self) -> CheckOutcome {
         let truncation_outcome = self.truncated.as_ref().map(|_| CheckOutcome::Undecided);

@@ -19,4 +19,4 @@ pub use crate::reader::{
     Content, Excerpt, HEAD_BYTES, PROMPT_LAST_HEADING, PROMPT_OPENING, Reading, Unreadable,
     check_size, is_plain_json, read_input,
 };
-pub use crate::run_export::report::{impact_paragraph, report_with_codes};
+pub use crate::run_export::report::impact_paragraph;

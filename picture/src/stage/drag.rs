@@ -127,13 +127,12 @@ fn moved(panel: &Panel, setting: &[(String, String)], runner: Runner<'_>) -> Res
     change(&mut document, setting)?;
     // A fault on one message stays with that message.
     let link = retimed_link(Link { seed: panel.seed, ..Link::to(document) }, "");
-    let (run, caveats) = runner(&link)?;
+    let run = runner(&link)?;
     Ok(Panel {
         name: panel.name.clone(),
         document: link.document,
         seed: link.seed,
         run,
-        caveats,
         highlight: Highlight::default(),
     })
 }

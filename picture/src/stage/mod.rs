@@ -15,7 +15,6 @@ pub(crate) mod picture;
 pub(crate) mod results;
 pub(crate) mod value;
 
-use netsplit_base::internal::Caveat;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_model::internal::{Pictures, View};
 use netsplit_model::link::Link;
@@ -34,7 +33,7 @@ use crate::scene::Scene;
 use panel::{Entrant, Panel};
 
 /// Runs the design of a link as [`panel::run_link`] does, and may show its progress.
-pub type Runner<'a> = &'a dyn Fn(&Link) -> Result<(Run, Vec<Caveat>), Issues>;
+pub type Runner<'a> = &'a dyn Fn(&Link) -> Result<Run, Issues>;
 
 /// The screen of a link, with the runs of its sides.
 pub struct Stage {
@@ -78,13 +77,12 @@ impl Stage {
         let mut panels = Vec::new();
         for (name, document, seed) in entrants {
             let side = Link { seed, ..Link::to(document.with_limits(link.document.limits())) };
-            let (run, caveats) = runner(&side)?;
+            let run = runner(&side)?;
             panels.push(Panel {
                 name,
                 document: side.document,
                 seed,
                 run,
-                caveats,
                 highlight: Highlight::default(),
             });
         }

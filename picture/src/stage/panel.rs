@@ -1,14 +1,10 @@
 //! The sides of a screen.
 
-use std::sync::Arc;
-
-use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
-use netsplit_engine::observer::EvaluationContext;
 use netsplit_model::internal::{View, reference_run};
 use netsplit_model::link::Link;
 use netsplit_replay::internal::Highlight;
-use netsplit_scenario::internal::{Lesson, evaluate};
+use netsplit_scenario::internal::Lesson;
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
 use netsplit_session::internal::{Differences, RaceKind, step_rival};
@@ -20,19 +16,15 @@ pub(crate) struct Panel {
     pub document: Document,
     pub seed: u32,
     pub run: Run,
-    pub caveats: Vec<Caveat>,
     pub highlight: Highlight,
 }
 
-/// Runs the design of a link, and returns the run with its caveats.
+/// Runs the design of a link.
 ///
 /// # Errors
 /// If the design is invalid.
-pub fn run_link(link: &Link) -> Result<(Run, Vec<Caveat>), Issues> {
-    let plan = Arc::new(runner::plan(&link.document)?);
-    let recording = Arc::new(runner::simulation(&plan, link.seed, None).run());
-    let (summary, caveats) = evaluate(&EvaluationContext::new(&plan, &recording));
-    Ok((Run { plan, recording, summary }, caveats))
+pub fn run_link(link: &Link) -> Result<Run, Issues> {
+    runner::run(&link.document, link.seed)
 }
 
 /// The name, the scenario and the seed of a side.

@@ -66,7 +66,7 @@ impl Badge {
 
     /// `None` for a run without checks, and in a step that is about none.
     pub(super) fn outcome(panel: &Panel, topics: &Topics) -> Option<Self> {
-        let checks = checks(&panel.run.summary, &panel.caveats);
+        let checks = checks(&panel.run.summary);
         let checks = topics.select(&checks)?;
         let (tone, text) = match Check::worst(checks.clone(), topics, &panel.run.summary) {
             Some((check, text)) => (Tone::of(check), text),
@@ -151,7 +151,7 @@ pub(crate) struct Numbers(Vec<Tile>);
 impl Numbers {
     pub(super) fn of(panel: &Panel, shown: &[&Metric], earlier: Option<&Summary>) -> Self {
         let summary = &panel.run.summary;
-        let checks = checks(summary, &panel.caveats);
+        let checks = checks(summary);
         let tile = |shown: &&Metric| {
             let Some(metric) = summary.metric(&shown.id) else {
                 let value = ValueText { symbol: DOES_NOT_APPLY, ..ValueText::default() };
@@ -169,7 +169,7 @@ impl Numbers {
         earlier: Option<&Summary>,
     ) -> Self {
         let summary = &panel.run.summary;
-        let checks = checks(summary, &panel.caveats);
+        let checks = checks(summary);
         let tiles = scorecard.tiles.iter().map(|tile| {
             let check = tile.check(summary, &checks);
             let (name, value) = ValueText::of_tile(tile, check, summary, earlier);

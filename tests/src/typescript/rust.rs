@@ -85,12 +85,11 @@ fn struct_to_interface(item: &ItemStruct) -> (String, Vec<String>) {
 
 /// A union of string literals for a fieldless enum.
 fn enum_to_union(item: &ItemEnum) -> String {
-    assert_eq!(
-        serde_arguments(&item.attrs).as_deref(),
-        Some("rename_all = \"snake_case\""),
-        "{} is written otherwise than is known here",
-        item.ident
-    );
+    let separator = match serde_arguments(&item.attrs).as_deref() {
+        Some("rename_all = \"snake_case\"") => "_",
+        Some("rename_all = \"kebab-case\"") => "-",
+        other => panic!("{}: serde's {other:?} is not known here", item.ident),
+    };
     let type_name = typescript_name(&item.ident.to_string());
     let mut text =
         format!("\n{}export type {type_name} =\n", doc_comment(&doc_text(&item.attrs), 0));
@@ -99,7 +98,8 @@ fn enum_to_union(item: &ItemEnum) -> String {
         assert_eq!(variant.fields, Fields::Unit, "{} holds values", item.ident);
         text += &doc_comment(&doc_text(&variant.attrs), 1);
         let terminator = if index == last_index { ";" } else { "" };
-        let _ = writeln!(text, "  | \"{}\"{terminator}", snake_case(&variant.ident.to_string()));
+        let word = snake_case(&variant.ident.to_string()).replace('_', separator);
+        let _ = writeln!(text, "  | \"{word}\"{terminator}");
     }
     text
 }

@@ -3,10 +3,9 @@
 use netsplit_core::guidance::Job;
 use netsplit_core::internal::analysis::{Diagnosis, Impact, Review, ReviewJob};
 use netsplit_core::internal::base::{Caveat, CaveatCode};
+use netsplit_core::internal::scenario::Damage;
 use netsplit_core::internal::scenario::impact::Victim;
-use netsplit_core::internal::scenario::{Damage, evaluate};
 use netsplit_core::internal::session::{Finding, FindingOptions};
-use netsplit_core::observer::EvaluationContext;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::{experiment, presets};
 use netsplit_tests::labs;
@@ -31,14 +30,14 @@ fn review(scenario: &Value, seed: u32) -> (Review, Vec<Caveat>) {
     let mut diagnosis = Diagnosis::default();
     let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
     diagnosis.review_and_experiment(&document, (&run, seed), &run_jobs, &|| false);
-    let (_, mut caveats) = evaluate(&EvaluationContext::new(&run.plan, &run.recording));
+    let mut summary = run.summary.clone();
     let mut job = ReviewJob::new(run, seed);
     assert_eq!(
         std::iter::repeat_with(|| job.advance(5000)).flatten().next(),
         Some(diagnosis.review.clone())
     );
-    diagnosis.review.amend(&mut caveats);
-    (diagnosis.review, caveats)
+    diagnosis.review.amend(&mut summary);
+    (diagnosis.review, summary.caveats)
 }
 
 /// Only the requests of the type `order` call `target`.

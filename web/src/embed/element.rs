@@ -1,6 +1,5 @@
 //! Connects an embed to its `<netsplit-lab>` element: applies the element's attribute changes and reports results to it.
 
-use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::internal::{is_boundary_name, is_tracking_name, is_view_name};
@@ -73,7 +72,7 @@ fn result_event_detail(state: &State, summary: &Summary) -> Value {
     let mut designs = serde_json::Map::new();
     for variant in state.race.variants() {
         let variant_result = variant.run().map(|run| {
-            let mut result = result_json(state, &run.design, &run.summary, &run.caveats);
+            let mut result = result_json(state, &run.design, &run.summary);
             result["seed"] = run.seed.into();
             result
         });
@@ -83,14 +82,13 @@ fn result_event_detail(state: &State, summary: &Summary) -> Value {
         }
         designs.insert(variant.name.clone(), variant_result.unwrap_or_default());
     }
-    let mut detail = first_result
-        .flatten()
-        .unwrap_or_else(|| result_json(state, state.design(), summary, state.runs.caveats()));
+    let mut detail =
+        first_result.flatten().unwrap_or_else(|| result_json(state, state.design(), summary));
     detail["designs"] = designs.into();
     detail
 }
 
-fn result_json(state: &State, design: &Design, summary: &Summary, caveats: &[Caveat]) -> Value {
+fn result_json(state: &State, design: &Design, summary: &Summary) -> Value {
     let mut result = Value::Null;
     for key in ["metrics", "verdicts", "objectives", "warnings", "controls"] {
         result[key] = Value::Object(serde_json::Map::new());
@@ -106,9 +104,8 @@ fn result_json(state: &State, design: &Design, summary: &Summary, caveats: &[Cav
     }
     for slo in &summary.objectives {
         result["objectives"][slo.want.as_str()] = outcome_word(slo.holds).into();
-        let warnings = caveats
-            .iter()
-            .filter(|caveat| slo.holds == CheckOutcome::Yes && caveat.is_about(Some(&slo.want)));
+        let warnings =
+            summary.caveats_of(Some(&slo.want)).filter(|_| slo.holds == CheckOutcome::Yes);
         result["warnings"][slo.want.as_str()] =
             warnings.map(|caveat| caveat.text.clone()).collect();
     }

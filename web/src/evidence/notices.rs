@@ -38,7 +38,10 @@ pub(crate) fn validation_errors(state: &State, heading: &str) -> Html {
 
 /// The run's notices. All but the first few are collapsed.
 pub(crate) fn notices(state: &State) -> Html {
-    let caveats = state.findings.caveats(state.runs.shown_id(), state.runs.caveats());
+    let caveats = state
+        .runs
+        .summary()
+        .map_or_else(Vec::new, |summary| state.findings.caveats(state.runs.shown_id(), summary));
     let run_caveats = caveats.iter().filter(|caveat| caveat.is_about(None));
     let messages: Vec<_> = run_caveats.map(ToString::to_string).collect();
     if messages.is_empty() {

@@ -1,6 +1,5 @@
 //! The SLOs and checks of the Metrics tab. Each row opens its explanation and its evidence.
 
-use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_model::scenario::Widget;
 use netsplit_session::internal::{Check, checks};
@@ -21,7 +20,7 @@ pub(super) fn draw(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let open = state.panel.evidence().proof.clone();
     let is_editable = open.is_some() && state.settings.original().locks().is_none();
     html! {
-        <Checks summary={summary.clone()} caveats={state.runs.caveats().clone()} assumed={state.design().assumed_slos().to_vec()} {open}
+        <Checks summary={summary.clone()} assumed={state.design().assumed_slos().to_vec()} {open}
             entries={is_editable.then(|| state.edits.field_inputs().clone())} is_stale={state.lacks_results()}
             highlighted={state.place().topics()} dispatch={state.dispatcher()} />
     }
@@ -30,7 +29,6 @@ pub(super) fn draw(state: &StateHandle, summary: &Shared<Summary>) -> Html {
 #[derive(Properties, PartialEq)]
 struct ChecksProps {
     summary: Shared<Summary>,
-    caveats: Shared<Vec<Caveat>>,
     /// The SLOs that the importer generated, rather than the user.
     assumed: Vec<String>,
     open: Option<Shared<OpenVerdict>>,
@@ -59,7 +57,7 @@ fn Checks(props: &ChecksProps) -> Html {
     let mut listed = Vec::new();
     let mut folded = Vec::new();
     let mut is_unfolded = false;
-    for check in &checks(&props.summary, &props.caveats) {
+    for check in &checks(&props.summary) {
         if check.is_slo || !check.is_plain_pass() || props.is_highlighted(check) {
             listed.push(row(check, props));
         } else {

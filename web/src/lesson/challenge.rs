@@ -141,7 +141,7 @@ fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> 
 /// A JSON object that maps each SLO's text to its display label.
 fn slo_labels_json(summary: &Summary) -> String {
     let mut labels = Value::Null;
-    for slo in checks(summary, &[]).into_iter().filter(|check| check.is_slo) {
+    for slo in checks(summary).into_iter().filter(|check| check.is_slo) {
         labels[slo.id] = slo.name.into();
     }
     labels.to_string()
@@ -150,7 +150,7 @@ fn slo_labels_json(summary: &Summary) -> String {
 /// A JSON object that maps each SLO's text to its value in the run on screen, and to whether it fails there. A verdict's value is its outcome.
 fn slo_values_json(summary: &Summary) -> String {
     let mut values = Value::Null;
-    for slo in checks(summary, &[]).into_iter().filter(|check| check.is_slo) {
+    for slo in checks(summary).into_iter().filter(|check| check.is_slo) {
         let value = summary.metric(slo.subject()).and_then(value_text);
         values[slo.id]["text"] = value.as_deref().unwrap_or(slo.outcome()).into();
         values[slo.id]["isFailing"] = (slo.holds == CheckOutcome::No).into();

@@ -33,12 +33,8 @@ mod tests {
         let state = State::open(&OpenedLink::of(&link).unwrap());
         let mut run = experiment::run(&link.document, link.seed).unwrap();
         narration::add(&mut run.summary, &run.plan, &run.recording);
-        let result = crate::workers::session::RunResult::new(
-            1,
-            run.summary.clone(),
-            Frame::default(),
-            Vec::new(),
-        );
+        let result =
+            crate::workers::session::RunResult::new(1, run.summary.clone(), Frame::default());
         let state = std::rc::Rc::new(state).reduce(Action::Ran(result));
         latest_narration(state.outline(), &run.summary, cursor).unwrap().1
     }

@@ -179,8 +179,8 @@ impl Faults<'_> {
     fn of_part(self, options: &[FaultOption], domains: &[String], scope: Option<Html>) -> Html {
         let Self { run, part, .. } = self;
         let is_at_cursor = self.break_it.start != FaultStart::MiddleThird;
-        let is_down =
-            is_at_cursor && !matches!(run.process_status(part), None | Some(Status::Up | Status::Paused));
+        let is_down = is_at_cursor
+            && !matches!(run.process_status(part), None | Some(Status::Up | Status::Paused));
         let region = |target: &String| {
             Some(outage(format!("Lose {}", region_title(target.strip_prefix("region:")?)), target))
         };

@@ -3,8 +3,9 @@
 use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
-use netsplit_formats::internal::{impact_paragraph, report_with_codes};
-use netsplit_formats::run_export::Format;
+use netsplit_base::summary::Summary;
+use netsplit_formats::internal::impact_paragraph;
+use netsplit_formats::run_export::{self, Format};
 use netsplit_model::scenario::{is_yaml, read_json};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
@@ -110,9 +111,9 @@ fn save_report_on_click(props: &ShareProps, link: &str) -> Callback<MouseEvent> 
     Callback::from(move |_| {
         if let Some(summary) = state.runs.summary() {
             let impact = impact_paragraph(state.runs.impact().map(|impact| &impact.text));
-            let caveats = state.findings.caveats(state.runs.shown_id(), state.runs.caveats());
-            let text =
-                report_with_codes(&state.outline().title, state.seed(), summary, &caveats, &impact);
+            let caveats = state.findings.caveats(state.runs.shown_id(), summary);
+            let summary = Summary { caveats, ..Summary::clone(summary) };
+            let text = run_export::report(&state.outline().title, state.seed(), &summary, &impact);
             let text = format!("{text}\n[Open this run]({link})\n");
             browser::save("report.md", "text/markdown", &text);
         }

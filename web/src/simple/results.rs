@@ -1,6 +1,6 @@
 //! The results on the stage: the metrics, one statement, and a one-line summary of all checks.
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::internal::CaveatCode;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_model::scenario::StepTarget;
 use netsplit_scenario::internal::cause::Harm;
@@ -46,7 +46,7 @@ fn results(state: &StateHandle, statement: Html) -> Html {
                         <ul><li>{ NO_RESULT }</li></ul>
                     </Popup>
                 } else {
-                    { check_summary(state, summary, state.runs.caveats(), is_open) }
+                    { check_summary(state, summary, is_open) }
                 }
                 { change::fix_button(state) }
             </div>
@@ -73,7 +73,7 @@ fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
 
 /// True if a failed check bounds the metric, or the metric counts its violations.
 pub(super) fn is_failing(state: &State, summary: &Summary, metric: &Metric) -> bool {
-    checks(summary, &[])
+    checks(summary)
         .iter()
         .any(|check| check.fails_on(metric) && !state.is_decided_later(summary, check))
 }
@@ -120,14 +120,9 @@ fn evidence_button(state: &StateHandle, check: &Check<'_>) -> Html {
 }
 
 /// Renders the worst check outcome, which expands to the list of all checks and notices.
-pub(super) fn check_summary(
-    state: &StateHandle,
-    summary: &Summary,
-    caveats: &[Caveat],
-    is_open: bool,
-) -> Html {
-    let current_checks = checks(summary, caveats);
-    let mut notices = state.findings.caveats(state.runs.shown_id(), caveats);
+pub(super) fn check_summary(state: &StateHandle, summary: &Summary, is_open: bool) -> Html {
+    let current_checks = checks(summary);
+    let mut notices = state.findings.caveats(state.runs.shown_id(), summary);
     // A truncation is shown as an error.
     notices.retain(|caveat| caveat.is_about(None) && caveat.code != CaveatCode::Truncated);
     let topics = &state.screen.topics;

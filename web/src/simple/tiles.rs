@@ -17,7 +17,7 @@ pub(super) fn draw(
     summary: &Summary,
     earlier: Option<&Summary>,
 ) -> Html {
-    let checks = checks(summary, state.runs.caveats());
+    let checks = checks(summary);
     let column = |(index, tile): (usize, &Tile)| {
         let check = tile.check(summary, &checks);
         let (name, text) = ValueText::of_tile(tile, check, summary, earlier);

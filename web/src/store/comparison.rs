@@ -1,7 +1,6 @@
 //! The run that the current one is compared with: the run before the last gesture.
 
 use netsplit_base::frame::Frame;
-use netsplit_base::internal::Caveat;
 use netsplit_base::summary::Summary;
 use netsplit_model::internal::View;
 use netsplit_session::session::{Design, EditCommand, OpenedLink};
@@ -21,8 +20,6 @@ pub struct Baseline {
     pub run: u32,
     /// The run's results.
     pub summary: Shared<Summary>,
-    /// The run's warnings and notices.
-    pub caveats: Shared<Vec<Caveat>>,
     /// The frame at the cursor when the run was captured.
     pub frame: Shared<Frame>,
     /// The run's scenario.
@@ -33,15 +30,14 @@ pub struct Baseline {
 
 impl Baseline {
     pub(crate) fn of(result: RunResult, design: Shared<Design>, seed: u32) -> Shared<Self> {
-        let RunResult { run, summary, frame, caveats } = result;
-        Shared::new(Self { run, summary, caveats, frame, design, seed })
+        let RunResult { run, summary, frame } = result;
+        Shared::new(Self { run, summary, frame, design, seed })
     }
 
     /// Captures the displayed run, whose settings are `design` and `seed`; `None` if it is not the newest run.
     fn capture_displayed(runs: &Runs, design: &Shared<Design>, seed: u32) -> Option<Shared<Self>> {
         Some(Shared::new(Self {
             run: runs.is_current().then_some(runs.shown_id())?,
-            caveats: runs.caveats().clone(),
             summary: runs.summary()?.clone(),
             frame: runs.frame()?.clone(),
             design: design.clone(),

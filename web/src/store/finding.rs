@@ -1,6 +1,7 @@
 //! The findings that the worker has sent for the current step.
 
 use netsplit_base::internal::Caveat;
+use netsplit_base::summary::Summary;
 use netsplit_replay::internal::Highlight;
 use netsplit_session::internal::{Finding, FindingKey, Lesson};
 
@@ -98,9 +99,9 @@ impl Findings {
         self.of_run(run).map_or(Highlight::NONE, Finding::highlight).clone()
     }
 
-    /// The caveats of a run: those about unset defaults, once its finding has arrived, and then `evaluated`.
-    pub(crate) fn caveats(&self, run: u32, evaluated: &[Caveat]) -> Vec<Caveat> {
-        [self.of_run(run).map_or(&[][..], |finding| &finding.defaults), evaluated].concat()
+    /// The caveats of a run: those about unset defaults, once its finding has arrived, and then those of its summary.
+    pub(crate) fn caveats(&self, run: u32, summary: &Summary) -> Vec<Caveat> {
+        [self.of_run(run).map_or(&[][..], |finding| &finding.defaults), &summary.caveats].concat()
     }
 
     /// True once a finding for this run has arrived.

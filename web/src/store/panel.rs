@@ -380,6 +380,6 @@ impl Panel {
 /// The id of the chart on which an SLO or a verdict can be seen.
 fn chart_of_check(id: &str, runs: &Runs) -> Option<String> {
     let summary = runs.summary()?;
-    let check = checks(summary, &[]).into_iter().find(|check| check.id == id)?;
+    let check = checks(summary).into_iter().find(|check| check.id == id)?;
     Some(chart_of(summary, check.subject())?.id.clone())
 }

@@ -2,7 +2,6 @@
 
 use netsplit_analysis::internal::{Impact, Review};
 use netsplit_base::frame::Frame;
-use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::topology::Topology;
@@ -35,8 +34,6 @@ pub(crate) struct Runs {
     /// Results of the run that is shown.
     summary: Option<Shared<Summary>>,
     incidents: Incidents,
-    /// Warnings and notices of the run that is shown.
-    caveats: Shared<Vec<Caveat>>,
     /// What the incidents of the run that is shown did, once it has been reviewed.
     impact: Option<Shared<Impact>>,
     /// State of the system at the cursor, in the run that is shown.
@@ -100,10 +97,10 @@ impl Runs {
             RunsMessage::Completed(result) => return self.show_results(result),
             RunsMessage::Incident(summary, metrics) => self.incidents.add(summary, &metrics),
             RunsMessage::Reviewed(run, review) if run == self.shown_id => {
-                let mut caveats = self.caveats.to_vec();
-                review.amend(&mut caveats);
-                (self.caveats, self.impact) =
-                    (Shared::new(caveats), review.impact.map(Shared::new));
+                if let Some(summary) = &mut self.summary {
+                    review.amend(summary.change());
+                }
+                self.impact = review.impact.map(Shared::new);
             }
             RunsMessage::Reviewed(..) => {}
             RunsMessage::Refused(issues) => self.issues = Shared::new(issues),
@@ -117,10 +114,10 @@ impl Runs {
         Effects::new()
     }
 
-    fn show_results(&mut self, RunResult { run, summary, frame, caveats }: RunResult) -> Effects {
+    fn show_results(&mut self, RunResult { run, summary, frame }: RunResult) -> Effects {
         let at = frame.at;
         let duration = summary.duration;
-        (self.caveats, self.impact) = (caveats, None);
+        self.impact = None;
         let previous = self.summary.replace(summary);
         (self.shown_id, self.frame, self.issues) = (run, Some(frame), Shared::default());
         effects![
@@ -158,10 +155,6 @@ impl Runs {
 
     pub(crate) fn incidents(&self) -> &Incidents {
         &self.incidents
-    }
-
-    pub(crate) fn caveats(&self) -> &Shared<Vec<Caveat>> {
-        &self.caveats
     }
 
     pub(crate) fn frame(&self) -> Option<&Shared<Frame>> {

@@ -69,7 +69,6 @@ impl State {
                 false => Progress::Running,
             },
             summary,
-            caveats: runs.caveats(),
             earlier: self.comparison_run().map(|run| EarlierRun {
                 summary: &run.summary,
                 has_same_design: *run.design == **self.design(),

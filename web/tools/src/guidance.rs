@@ -62,7 +62,7 @@ fn answers_for_tile(
     on_run: &dyn Fn(),
 ) -> Result<Vec<Answer>, Issues> {
     let run = experiment::run(document, seed)?;
-    let checks = checks(&run.summary, &[]);
+    let checks = checks(&run.summary);
     let is_selected = |answer: &Answer| {
         let mut of_tile = checks.iter().filter(|check| Some(check.subject()) == tile);
         of_tile.any(|check| answer.slo.as_deref() == Some(check.id))

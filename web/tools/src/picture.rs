@@ -98,7 +98,7 @@ mod tests {
         };
         let film = draw(&PictureRequest { source, options }, &run_link).unwrap();
         for (attempts, frame) in (1..).zip(&film.frames) {
-            let (run, _) = run_link(&Link::open(&query(attempts), "")).unwrap();
+            let run = run_link(&Link::open(&query(attempts), "")).unwrap();
             let metric = run.summary.metric("amplification").unwrap();
             for text in [metric.unit.parts(metric.value.unwrap()).0, attempts.to_string()] {
                 assert!(frame.contains(&format!(">{text}</tspan>")), "{text}");

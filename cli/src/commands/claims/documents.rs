@@ -149,8 +149,8 @@ fn check_case<'a>(
 ) -> Vec<ExpectationReport<'a>> {
     let variant = block.variants.iter().find(|variant| Some(&variant.name) == case.design.as_ref());
     let first_seed = variant.and_then(|variant| variant.seed).unwrap_or(block.link.seed);
-    let (first_run, mut notices, caveats) = run_case(case, first_seed, limits);
-    notices.retain(|caveat| caveat.slo.is_none());
+    let (first_run, caveats) = run_case(case, first_seed, limits);
+    let mut notices: Vec<_> = first_run.summary.caveats_of(None).cloned().collect();
     notices.extend(default_caveats(&first_run, first_seed));
     let first_summary = first_run.summary;
     notices.extend(page_truncation(case, first_seed, &first_summary));
@@ -160,7 +160,7 @@ fn check_case<'a>(
     let mut runs = vec![(check_all(&first_summary), caveats)];
     if !case.expectations.is_empty() {
         let run_seed = |offset| {
-            let (run, _, caveats) = run_case(case, first_seed.wrapping_add(offset), limits);
+            let (run, caveats) = run_case(case, first_seed.wrapping_add(offset), limits);
             (check_all(&run.summary), caveats)
         };
         runs.par_extend((1..seeds).into_par_iter().map(run_seed));

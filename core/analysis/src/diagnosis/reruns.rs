@@ -124,7 +124,7 @@ impl<'a> Reruns<'a> {
         self.simulator.charge(TRACING_COST * recording.events);
         let facts = EvaluationContext::new(&sample.plan, &recording);
         skip_fault_free_run(&facts);
-        let (summary, _) = evaluate(&facts);
+        let summary = evaluate(&facts);
         let ids = result.map_or_else(|| symptom_ids(&facts, &summary), |id| vec![id.to_owned()]);
         let run =
             Run { plan: Arc::clone(&sample.plan), recording: Arc::clone(&recording), summary };

@@ -80,7 +80,7 @@ impl DiagnosisJob {
             return None;
         }
         if let Some(run) = &self.pending {
-            let (summary, _) = self.store.advance(run, Detail::Summary, events)?.summary.take()?;
+            let summary = self.store.advance(run, Detail::Summary, events)?.summary.take()?;
             self.reruns.push((run.key.clone(), summary));
         }
         let missing = OnceCell::new();

@@ -161,9 +161,10 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, 
     let runs = group.check_claims(&facts, seed);
     let run_caveats = RunCaveats::of(&facts);
     let slo_caveats = if seed == 1 {
-        let (summary, caveats) = evaluate(&facts);
+        let summary = evaluate(&facts);
         let run = Run { plan: Arc::clone(&group.plan), recording: Arc::clone(&recording), summary };
-        [caveats, default_caveats(&run, seed)].concat()
+        let defaults = default_caveats(&run, seed);
+        [run.summary.caveats, defaults].concat()
     } else {
         Vec::new()
     };

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::Caveat;
+use netsplit_base::summary::Summary;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
@@ -13,27 +13,23 @@ use super::Run;
 use super::seeds::{Design, RunResults};
 use crate::internal::default_caveats;
 
-/// Simulates one run of a study, and returns it with all its caveats.
-pub(crate) fn diagnosed_run(plan: &Arc<Plan>, seed: u32) -> (Run, Vec<Caveat>) {
+/// Simulates one run of a study, whose caveats include those about unset defaults.
+pub(crate) fn diagnosed_run(plan: &Arc<Plan>, seed: u32) -> Run {
     let recording = Arc::new(record(plan, seed, Level::Full));
     let facts = EvaluationContext::new(plan, &recording);
     skip_fault_free_run(&facts);
-    let (summary, mut caveats) = evaluate(&facts);
-    let run = Run { plan: Arc::clone(plan), recording: Arc::clone(&recording), summary };
-    caveats.extend(default_caveats(&run, seed));
-    (run, caveats)
+    let summary = evaluate(&facts);
+    let mut run = Run { plan: Arc::clone(plan), recording: Arc::clone(&recording), summary };
+    let defaults = default_caveats(&run, seed);
+    run.summary.edit_caveats(|caveats| caveats.extend(defaults));
+    run
 }
 
-/// Like [`Design::run`], or [`Design::run_for`] if `metrics` are given, with the caveats of the run.
-pub fn run_design_with_caveats(
-    design: &Design,
-    seed: u32,
-    metrics: Option<&[&str]>,
-) -> (RunResults, Vec<Caveat>) {
-    let (run, caveats) = diagnosed_run(&design.0, seed);
-    let ids = metrics.map(|metrics| design.with_slo_metrics(metrics));
-    (
-        Design::evaluate_facts(&EvaluationContext::new(&run.plan, &run.recording), ids.as_deref()),
-        caveats,
-    )
+impl Design {
+    /// Like [`Self::run`], or [`Self::run_for`] if `metrics` are given. It also evaluates and diagnoses the whole run, for its summary.
+    pub fn run_diagnosed(&self, seed: u32, metrics: Option<&[&str]>) -> (RunResults, Summary) {
+        let Run { plan, recording, summary } = diagnosed_run(&self.0, seed);
+        let ids = metrics.map(|metrics| self.with_slo_metrics(metrics));
+        (Self::evaluate_facts(&EvaluationContext::new(&plan, &recording), ids.as_deref()), summary)
+    }
 }

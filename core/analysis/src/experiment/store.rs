@@ -7,7 +7,7 @@ use std::cell::OnceCell;
 use std::sync::Arc;
 
 use netsplit_base::frame::Frame;
-use netsplit_base::internal::{Caveat, SortedMap};
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issues;
 use netsplit_base::random::Seed;
 use netsplit_base::summary::Summary;
@@ -156,7 +156,7 @@ pub struct StoredRun {
     /// See [`Detail::Answers`].
     pub answers: Option<Arc<RunResults>>,
     /// See [`Detail::Summary`]. It includes the narration once the run has a picture.
-    pub summary: Option<(Summary, Vec<Caveat>)>,
+    pub summary: Option<Summary>,
     /// See [`Detail::Recording`].
     pub recorded: Option<RecordedRun>,
     /// See [`Detail::Profile`].
@@ -186,7 +186,7 @@ impl StoredRun {
 
     /// Draws the run's picture. This needs [`Detail::Recording`].
     pub fn draw(&mut self, view: View) {
-        let (Some((summary, _)), Some(recorded)) = (&mut self.summary, &self.recorded) else {
+        let (Some(summary), Some(recorded)) = (&mut self.summary, &self.recorded) else {
             return;
         };
         if self.picture.is_none() {
@@ -198,7 +198,7 @@ impl StoredRun {
     }
 
     fn result_bytes(&self) -> usize {
-        let Some((summary, _)) = &self.summary else {
+        let Some(summary) = &self.summary else {
             return RESULT_BYTES;
         };
         let rows = summary.state_timelines.iter().flat_map(|timeline| &timeline.rows);
@@ -412,7 +412,7 @@ impl RunStore {
         let seed = run.key.seed;
         let stage = match self.find(&run.key).map(|stored| (&stored.recorded, &stored.summary)) {
             Some((Some(recorded), None)) => Stage::Evaluate(Arc::clone(&recorded.recording)),
-            Some((Some(RecordedRun { plan, recording, .. }), Some((summary, _)))) => {
+            Some((Some(RecordedRun { plan, recording, .. }), Some(summary))) => {
                 Stage::Profile(Box::new(Profiler::new(plan, recording, summary.clone(), seed)))
             }
             _ => {
@@ -467,7 +467,7 @@ impl RunStore {
         if !needs_summary {
             stored.answers = Some(Arc::new(Design::evaluate_facts(&facts, None)));
         } else if stored.summary.is_none() {
-            let (summary, _) = stored.summary.insert(evaluate(&facts));
+            let summary = stored.summary.insert(evaluate(&facts));
             stored.answers = Some(Arc::new(RunResults::of(summary, recording)));
         }
     }

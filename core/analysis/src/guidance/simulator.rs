@@ -3,7 +3,6 @@
 use std::cell::{Cell, RefCell};
 use std::sync::{Arc, OnceLock};
 
-use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
@@ -104,19 +103,19 @@ impl Job {
         let recording = record(&self.plan, self.seed, Level::Totals);
         let facts = EvaluationContext::new(&self.plan, &recording);
         skip_fault_free_run(&facts);
-        let (summary, _) = evaluate(&facts);
+        let summary = evaluate(&facts);
         self.measurements
             .get_or_init(|| Arc::new(Measurements::of(&self.plan, &recording, &summary)));
         summary
     }
-}
 
-/// Like [`Job::run`], with the caveats of the run.
-pub fn run_job_with_caveats(job: &Job) -> (Summary, Vec<Caveat>) {
-    let (run, caveats) = experiment::diagnosis::diagnosed_run(&job.plan, job.seed);
-    job.measurements
-        .get_or_init(|| Arc::new(Measurements::of(&run.plan, &run.recording, &run.summary)));
-    (run.summary, caveats)
+    /// Like [`Self::run`], but also diagnoses the run, so that its caveats include those about unset defaults.
+    pub fn run_diagnosed(&self) -> Summary {
+        let run = experiment::diagnosis::diagnosed_run(&self.plan, self.seed);
+        self.measurements
+            .get_or_init(|| Arc::new(Measurements::of(&run.plan, &run.recording, &run.summary)));
+        run.summary
+    }
 }
 
 /// Simulates scenarios on a fixed set of seeds, and caches the results. A caller-supplied function executes the runs, and may do so in

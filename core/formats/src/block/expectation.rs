@@ -173,16 +173,12 @@ impl Case {
     }
 }
 
-/// Like [`Case::run`], but also returns the caveats of the run and of each expectation. Negated expectations have no caveats.
-pub fn run_case(
-    case: &Case,
-    seed: u32,
-    limits: RunLimits,
-) -> (runner::Run, Vec<Caveat>, Vec<Caveats>) {
+/// Like [`Case::run`], but also returns the caveats of each expectation. Negated expectations have no caveats.
+pub fn run_case(case: &Case, seed: u32, limits: RunLimits) -> (runner::Run, Vec<Caveats>) {
     let (plan, recording) = case.record_run(seed, limits);
     let facts = EvaluationContext::new(&plan, &recording);
     skip_fault_free_run(&facts);
-    let (summary, run_caveats) = evaluate(&facts);
+    let summary = evaluate(&facts);
     let slo_caveats = Caveats::of_slos(&facts);
     let caveats = case.expectations.iter().map(|expectation| {
         let index = plan.goals.iter().position(|(want, _)| *want == expectation.text);
@@ -191,7 +187,7 @@ pub fn run_case(
     let caveats = caveats.collect();
     drop(facts);
     let recording = Arc::new(recording);
-    (runner::Run { plan, recording, summary }, run_caveats, caveats)
+    (runner::Run { plan, recording, summary }, caveats)
 }
 
 /// Returns a caveat if a browser tab's limits would truncate `case`. `summary` comes from a complete run of the case.

@@ -12,27 +12,6 @@ use super::notable_events;
 /// Characters that are markup inside a line of GitHub Flavored Markdown.
 const MARKUP_CHARACTERS: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', '#', '~', '&', '$'];
 
-/// A Markdown report of a run's SLOs, metrics and notable events.
-pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
-    write_report(title, seed, summary, "", &|slo| {
-        let notices = summary.notices.iter();
-        notices
-            .map(|notice| split_notice(summary, notice))
-            .filter(|(subject, _)| *subject == slo)
-            .map(|(_, text)| markdown_text(text))
-            .collect()
-    })
-}
-
-/// Decodes the format of [`Caveat::notice`] into an SLO and a message. A released summary has no other record of its warnings.
-fn split_notice<'a>(summary: &'a Summary, notice: &'a str) -> (Option<&'a str>, &'a str) {
-    let warning = summary.objectives.iter().find_map(|slo| {
-        let text = notice.strip_prefix(&format!("Warning for {}: ", slo.want))?;
-        Some((Some(slo.want.as_str()), text))
-    });
-    warning.unwrap_or((None, notice))
-}
-
 /// The Impact of a run as a paragraph of its report; empty if there is none.
 pub fn impact_paragraph(text: Option<&Sentence>) -> String {
     text.map_or_else(String::new, |text| {
@@ -40,29 +19,12 @@ pub fn impact_paragraph(text: Option<&Sentence>) -> String {
     })
 }
 
-/// Like [`report`], with the code of each of the run's `caveats`, and the Markdown of its `diagnosis` below the SLOs.
-pub fn report_with_codes(
-    title: &str,
-    seed: u32,
-    summary: &Summary,
-    caveats: &[Caveat],
-    diagnosis: &str,
-) -> String {
-    write_report(title, seed, summary, diagnosis, &|slo| {
-        let applies =
-            |caveat: &&Caveat| caveat.is_about(slo) && caveat.code != CaveatCode::Truncated;
-        caveats.iter().filter(applies).map(format_caveat).collect()
-    })
-}
-
-/// `caveats_of` returns the Markdown of an SLO's warnings, or of the run's notices for `None`.
-fn write_report(
-    title: &str,
-    seed: u32,
-    summary: &Summary,
-    diagnosis: &str,
-    caveats_of: &dyn Fn(Option<&str>) -> Vec<String>,
-) -> String {
+/// A Markdown report of a run's SLOs, caveats, metrics and notable events. `diagnosis` is Markdown that goes below the SLOs.
+pub fn report(title: &str, seed: u32, summary: &Summary, diagnosis: &str) -> String {
+    let caveats_of = |slo| {
+        let caveats = summary.caveats_of(slo);
+        caveats.filter(|caveat| caveat.code != CaveatCode::Truncated).map(format_caveat)
+    };
     let mut text = format!("## {}\n\n", markdown_text(title));
     if let Some(reason) = &summary.truncated {
         let _ = writeln!(text, "{} ({})\n", markdown_text(reason), CaveatCode::Truncated);
@@ -130,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_summary_alone_keeps_each_warning_beside_its_slo() {
+    fn each_warning_is_beside_its_slo() {
         let passed_slo = |want: &str| netsplit_base::summary::ObjectiveResult {
             want: want.to_owned(),
             holds: CheckOutcome::Yes,
@@ -142,10 +104,10 @@ mod tests {
         };
         let summary = Summary {
             objectives: vec![passed_slo("p99 <= 1"), passed_slo("p99 <= 10")],
-            notices: warning.notice().into_iter().collect(),
+            caveats: vec![warning],
             ..Summary::default()
         };
-        let text = report("Shop", 1, &summary);
+        let text = report("Shop", 1, &summary, "");
         let rows: Vec<_> = text.lines().filter(|line| line.contains("Few requests")).collect();
         assert!(
             matches!(rows[..], [row] if row.contains("**warning**") && row.contains("10")),

@@ -19,11 +19,11 @@ use crate::sentence::Sentence;
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
 pub fn evaluate_recording(plan: &Plan, recording: &Recording) -> Summary {
-    evaluate(&EvaluationContext::new(plan, recording)).0
+    evaluate(&EvaluationContext::new(plan, recording))
 }
 
-/// Like [`evaluate_recording`], with the caveats behind the summary's `notices` and `truncated`.
-pub fn evaluate(facts: &EvaluationContext<'_>) -> (Summary, Vec<Caveat>) {
+/// Like [`evaluate_recording`], for a context whose derived data the caller also uses.
+pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
     let plan = facts.plan;
     let recording = facts.recording;
     let metrics = evaluation::measure(facts);
@@ -40,7 +40,7 @@ pub fn evaluate(facts: &EvaluationContext<'_>) -> (Summary, Vec<Caveat>) {
     caveats.extend(cache_errors::notice(facts, &objectives));
     let charts = evaluation::charts(facts);
     caveats.extend(evaluation::warnings::run_warnings(facts, &charts, &objectives));
-    let summary = Summary {
+    let mut summary = Summary {
         engine: ENGINE.to_owned(),
         topology: plan.shape.topology.clone(),
         duration: plan.duration.as_secs(),
@@ -55,13 +55,15 @@ pub fn evaluate(facts: &EvaluationContext<'_>) -> (Summary, Vec<Caveat>) {
         verdicts,
         objectives,
         faults: fault_spans(plan, recording),
-        notices: caveats.iter().filter_map(Caveat::notice).collect(),
+        caveats: Vec::new(),
+        notices: Vec::new(),
         truncated: caveats::truncation_warning(plan, recording),
         events: recording.events,
         // The digest costs more than the rest of the summary, and is seldom needed.
         digest: None,
     };
-    (summary, caveats)
+    summary.edit_caveats(|list| *list = caveats);
+    summary
 }
 
 /// By fault: the time at which a deployment controller completed, rolled back or superseded its rollout.

@@ -129,7 +129,7 @@ fn other_rows(summary: &Summary) -> Vec<SloRow> {
 }
 
 fn has_slo(summary: &Summary, id: &str) -> bool {
-    checks(summary, &[]).iter().any(|check| check.is_slo && check.subject() == id)
+    checks(summary).iter().any(|check| check.is_slo && check.subject() == id)
 }
 
 fn metric_choice(summary: &Summary, metric: &Metric) -> Option<SloChoice> {

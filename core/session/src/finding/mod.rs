@@ -336,7 +336,7 @@ impl FindingJob {
         let recording = &shown.recorded.as_ref()?.recording;
         let is_complete = recording.truncated.is_none() && recording.sampled == 0;
         let run = (&inputs.document, study.shown_run(1).key.seed);
-        if inputs.needs_diagnosis(&shown.summary.as_ref()?.0)
+        if inputs.needs_diagnosis(shown.summary.as_ref()?)
             && !diagnosing.advance(run, shown, events)
             || inputs.needs_impact() && !impact.advance(run.1, shown, events)
         {

@@ -70,7 +70,7 @@ pub(super) fn run_of(stored: &StoredRun) -> Option<Run> {
     Some(Run {
         plan: Arc::clone(&recorded.plan),
         recording: Arc::clone(&recorded.recording),
-        summary: stored.summary.as_ref()?.0.clone(),
+        summary: stored.summary.clone()?,
     })
 }
 

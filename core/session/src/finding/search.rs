@@ -515,7 +515,7 @@ impl<'a> FindingSearch<'a> {
     fn slo_result_text(&self) -> Option<String> {
         let FindingInputs { design, brief, .. } = self.inputs;
         let subject = self.subject_ids.first()?;
-        let mut checks = checks(self.summary()?, &[]);
+        let mut checks = checks(self.summary()?);
         checks.retain(|check| {
             check.subject() == subject
                 && (brief.subject.check().is_some()

@@ -20,7 +20,7 @@ pub(crate) fn highlighted_ids(outline: &Outline, step: Option<u32>) -> Vec<Strin
 
 /// The SLOs, the failing ones first.
 pub(super) fn slos_failing_first(summary: &Summary) -> Vec<Check<'_>> {
-    let mut slos = checks(summary, &[]);
+    let mut slos = checks(summary);
     slos.retain(|check| check.is_slo);
     sort::by_key(&mut slos, |check| check.holds != CheckOutcome::No);
     slos

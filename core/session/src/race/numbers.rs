@@ -63,8 +63,8 @@ fn differing_metrics<'a>(summaries: &[&'a Summary], preferred: &[String]) -> Vec
     let Some((first_run, other_runs)) = summaries.split_first() else {
         return Vec::new();
     };
-    let slos = checks(first_run, &[]);
-    let other_slos: Vec<_> = other_runs.iter().flat_map(|summary| checks(summary, &[])).collect();
+    let slos = checks(first_run);
+    let other_slos: Vec<_> = other_runs.iter().flat_map(|summary| checks(summary)).collect();
     let outcome_differs = |slo: &&Check<'_>| {
         other_slos.iter().any(|other| other.id == slo.id && other.holds != slo.holds)
     };

@@ -130,7 +130,7 @@ impl<'a> Lesson<'a> {
         let has_own_race = StepScene::of_race(self.design, self.step.step_index()).is_some();
         let is_foreign = |race: &Race<'_>| !has_own_race || race.kind == RaceKind::Readers;
         let is_prediction = results.summary.is_some_and(|summary| {
-            checks(summary, &[]).iter().any(|check| self.is_decided_after(summary, check, 0.0))
+            checks(summary).iter().any(|check| self.is_decided_after(summary, check, 0.0))
         });
         let is_folded = is_prediction || results.race.as_ref().is_some_and(is_foreign);
         (!step.answer.is_empty() && !is_folded && self.venue != Venue::Editor)

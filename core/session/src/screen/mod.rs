@@ -253,8 +253,7 @@ fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -
     };
     let is_about_design = !is_changed && !is_check && lesson.venue != Venue::Quiz;
     let of_design = is_about_design.then(|| design_statement(finding, lesson, results)).flatten();
-    let passes =
-        |summary: &Summary| checks(summary, results.caveats).iter().all(Check::is_plain_pass);
+    let passes = |summary: &Summary| checks(summary).iter().all(Check::is_plain_pass);
     of_design.or(remark).unwrap_or_else(|| match results.cue {
         _ if is_changed => {
             let is_better = finding

@@ -1,6 +1,5 @@
 //! What the runs of a screen have produced so far.
 
-use netsplit_base::internal::Caveat;
 use netsplit_base::summary::Summary;
 use netsplit_replay::figures::Figure;
 
@@ -31,8 +30,6 @@ pub struct Results<'a> {
     pub progress: Progress,
     /// The results of the design on screen.
     pub summary: Option<&'a Summary>,
-    /// Its warnings and notices.
-    pub caveats: &'a [Caveat],
     /// The run before the last change.
     pub earlier: Option<EarlierRun<'a>>,
     /// The designs that run side by side.

@@ -124,7 +124,7 @@ impl Scorecard {
 }
 
 fn tiles(chosen: Option<&[String]>, design: &Design, summary: &Summary) -> Vec<Tile> {
-    let (catalogue, checks) = (catalogue(), checks(summary, &[]));
+    let (catalogue, checks) = (catalogue(), checks(summary));
     let slos = summary.objectives.iter().enumerate().filter_map(|(index, slo)| {
         let check = checks.iter().find(|check| check.id == slo.want)?;
         Some(Tile::of_slo(index, check, Slo::parse(&slo.want, &catalogue).ok()?, summary))

@@ -33,8 +33,7 @@ pub struct Check<'a> {
 }
 
 /// Lists the SLOs, then the other verdicts. A self-check of the simulator is listed only if it fails or leaves an SLO inconclusive.
-/// The warnings come from `caveats`.
-pub fn checks<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Check<'a>> {
+pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
     let mut checks = Vec::new();
     for slo in &summary.objectives {
         let verdict = summary.verdicts.iter().find(|verdict| names_verdict(&slo.want, &verdict.id));
@@ -48,9 +47,9 @@ pub fn checks<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Check<'a>>
             holds: slo.holds,
             says: &slo.says,
             evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
-            warnings: caveats
-                .iter()
-                .filter(|caveat| slo.holds == CheckOutcome::Yes && caveat.is_about(Some(&slo.want)))
+            warnings: summary
+                .caveats_of(Some(&slo.want))
+                .filter(|_| slo.holds == CheckOutcome::Yes)
                 .collect(),
         });
     }
@@ -189,7 +188,7 @@ mod tests {
     use super::*;
 
     /// The results of a run with about 500 successful requests and this SLO.
-    fn run_with_slo(slo: &str) -> (Summary, Vec<Caveat>) {
+    fn run_with_slo(slo: &str) -> Summary {
         let scenario = json!({
             "v": 1, "duration": "6s",
             "nodes": { "users": { "kind": "client" }, "app": { "kind": "service" } },
@@ -208,15 +207,15 @@ mod tests {
             ("p99 < 20ms", "p99 latency at least 20ms"),
             ("wasted <= 0%", "Wasted work"),
         ] {
-            assert_eq!(checks(&run_with_slo(slo).0, &[])[0].failure, failure);
+            assert_eq!(checks(&run_with_slo(slo))[0].failure, failure);
         }
     }
 
     #[test]
     fn a_failed_check_is_named_however_many_fail() {
         let runs = ["availability <= 5%", "p99 <= 1us", "p50 <= 1us"].map(run_with_slo);
-        let failed = runs.each_ref().map(|(summary, _)| checks(summary, &[]).remove(0));
-        let headline = |count| Check::failure_headline(&failed.each_ref()[..count], &runs[0].0);
+        let failed = runs.each_ref().map(|summary| checks(summary).remove(0));
+        let headline = |count| Check::failure_headline(&failed.each_ref()[..count], &runs[0]);
         assert_eq!(headline(0), None);
         assert_eq!(headline(1).unwrap(), "Availability above 5%");
         assert_eq!(headline(2).unwrap(), "Availability and p99 latency checks fail");
@@ -229,9 +228,9 @@ mod tests {
             ("availability >= 99%", "passed", true),
             ("availability >= 99.99%", "passed with a warning", false),
         ] {
-            let (summary, caveats) = run_with_slo(slo);
-            let check = &checks(&summary, &caveats)[0];
-            let point = Point::of(&summary, &caveats);
+            let summary = run_with_slo(slo);
+            let check = &checks(&summary)[0];
+            let point = Point::of(&summary);
             assert_eq!((check.holds, check.outcome()), (CheckOutcome::Yes, outcome));
             assert_eq!((check.is_plain_pass(), point.passes), (is_green, is_green));
             assert!(point.failed.is_empty());

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use netsplit_analysis::experiment;
-use netsplit_base::internal::Caveat;
 use netsplit_base::params::{Issues, Kind};
 use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
@@ -45,11 +44,8 @@ pub fn is_clear_change(metric: &Metric, from: f64, to: f64) -> bool {
     difference > threshold
 }
 
-/// Runs a scenario, and returns its summary and its caveats.
-pub(super) fn evaluate_document(
-    document: &Document,
-    seed: u32,
-) -> Result<(Summary, Vec<Caveat>), Issues> {
+/// Runs a scenario, and returns its summary.
+pub(super) fn evaluate_document(document: &Document, seed: u32) -> Result<Summary, Issues> {
     let plan = Arc::new(experiment::plan(document)?);
     let recording = experiment::simulation(&plan, seed, None).run();
     Ok(evaluate(&EvaluationContext::new(&plan, &recording)))
@@ -71,8 +67,8 @@ pub struct Point {
 
 impl Point {
     /// Extracts the metrics and check outcomes of a run.
-    pub fn of(summary: &Summary, caveats: &[Caveat]) -> Self {
-        let checks = checks(summary, caveats);
+    pub fn of(summary: &Summary) -> Self {
+        let checks = checks(summary);
         let failed_checks = checks.iter().filter(|check| check.holds == CheckOutcome::No);
         Self {
             metrics: summary
@@ -169,8 +165,8 @@ impl DefaultCurves {
         let shown_metrics = default_metrics(&summary, &[tiles, &design.outline.tiles].concat());
         let simulate_point = |name: &String, text: String| {
             let variant = EditCommand::Set(name.clone(), text.clone()).apply_to(document).ok()?;
-            let (summary, caveats) = evaluate_document(&variant, DEFAULT_SEED).ok()?;
-            let mut point = Point::of(&summary, &caveats);
+            let summary = evaluate_document(&variant, DEFAULT_SEED).ok()?;
+            let mut point = Point::of(&summary);
             point.metrics.retain(|(id, _)| shown_metrics.iter().any(|metric| metric.id == *id));
             Some((text, point))
         };

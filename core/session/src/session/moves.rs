@@ -1,7 +1,6 @@
 //! Dispatches a session's messages, and makes moves: an edit together with its run.
 
-use netsplit_analysis::internal::{Detail, View};
-use netsplit_base::internal::Caveat;
+use netsplit_analysis::internal::View;
 use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
@@ -148,13 +147,5 @@ impl Session {
     /// True while a finding, or a helper's run for one, is being computed.
     pub fn is_finding(&self) -> bool {
         !self.explainer.is_idle() || self.measured_run.is_some()
-    }
-
-    /// The caveats that belong to a response: those of its run if it is a [`Response::Ran`].
-    pub fn caveats(&self, response: &Response) -> &[Caveat] {
-        let Response::Ran { run, .. } = response else { return &[] };
-        let planned = self.finished_runs.iter().find(|(number, _)| number == run);
-        let stored = planned.and_then(|(_, run)| self.store.peek(&run.key, Detail::Summary));
-        stored.and_then(|run| run.summary.as_ref()).map_or(&[], |(_, caveats)| caveats)
     }
 }

@@ -186,12 +186,7 @@ impl Prefetcher {
         let EditCommand::Set(control, text) = goal.change()?.clone() else {
             return None;
         };
-        let (summary, caveats) = stored.summary.as_ref()?;
-        Some(Response::Point {
-            run: self.curves_of?,
-            control,
-            text,
-            point: Point::of(summary, caveats),
-        })
+        let summary = stored.summary.as_ref()?;
+        Some(Response::Point { run: self.curves_of?, control, text, point: Point::of(summary) })
     }
 }

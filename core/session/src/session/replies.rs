@@ -27,7 +27,7 @@ pub(super) fn result(
     view: &View,
 ) -> Option<Vec<Response>> {
     let picture = stored.picture.as_ref()?;
-    let mut summary = Box::new(stored.summary.as_ref()?.0.clone());
+    let mut summary = Box::new(stored.summary.clone()?);
     add_inapplicable_verdicts(&mut summary);
     let mut replies = Vec::new();
     if picture.figure.is_some() && picture.view.figure == view.figure {

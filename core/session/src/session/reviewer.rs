@@ -36,7 +36,7 @@ impl Reviewer {
         let Some(job) = &mut self.job else {
             let stored = store.advance(run, Detail::Recording, events)?;
             let recording = Arc::clone(&stored.recorded.as_ref()?.recording);
-            let summary = stored.summary.as_ref()?.0.clone();
+            let summary = stored.summary.clone()?;
             self.job = Some(ReviewJob::new(
                 Run { plan: Arc::clone(&run.plan), recording, summary },
                 run.key.seed,

@@ -112,7 +112,7 @@ fn control_text(state: &State, name: &str) -> String {
 }
 
 fn ran(run: u32, summary: Summary, at: f64) -> Action {
-    Action::Ran(RunResult::new(run, summary, Frame { at, ..Frame::default() }, Vec::new()))
+    Action::Ran(RunResult::new(run, summary, Frame { at, ..Frame::default() }))
 }
 
 fn run_result(run: u32, at: f64) -> Action {

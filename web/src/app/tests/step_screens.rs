@@ -69,7 +69,7 @@ fn problem(state: &State) -> Option<&'static str> {
         return Some("the heading is not the question");
     }
     let is_subject = |id: &str| step.shows.contains(&StepTarget::Verdict(id.to_owned()));
-    let checks = checks(summary, &[]);
+    let checks = checks(summary);
     let summed_up = screen.topics.select(&checks).unwrap_or_default();
     let subjects = checks.iter().filter(|check| is_subject(check.subject()));
     let is_right = summed_up.iter().map(|check| check.id).eq(subjects.map(|check| check.id));

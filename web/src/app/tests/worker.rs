@@ -82,7 +82,7 @@ fn side_run(state: &State) -> Option<Action> {
         let run = Baseline {
             run: side.run().map_or(1, |run| run.run + 1),
             summary: Shared::new(run_of(&design, seed).summary.clone()),
-            caveats: Shared::default(),
+
             frame: Shared::default(),
             design: design.clone(),
             seed,

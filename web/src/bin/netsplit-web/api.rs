@@ -3,7 +3,6 @@
 use js_sys::{Array, Error, JSON, Map, Object, Reflect};
 use netsplit_analysis::experiment;
 use netsplit_analysis::internal::default_caveats;
-use netsplit_base::internal::Caveat;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::{Line, Summary};
 use netsplit_formats::block::Source;
@@ -178,9 +177,9 @@ fn run_scenario(
 ) -> Result<Summary, Issues> {
     let (link, sample_interval) = apply_options(scenario, options, catalog)?;
     let run = experiment::run_sampled(&link.document, link.seed, sample_interval)?;
-    let caveats = default_caveats(&run, link.seed);
+    let defaults = default_caveats(&run, link.seed);
     let mut summary = run.summary;
-    summary.notices.extend(caveats.iter().filter_map(Caveat::notice));
+    summary.edit_caveats(|caveats| caveats.extend(defaults));
     summary.digest = Some(run.recording.digest().to_string());
     summary.notices.splice(0..0, link.notices());
     Ok(summary)

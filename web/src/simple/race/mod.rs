@@ -61,7 +61,7 @@ fn sides(state: &StateHandle) -> Html {
                     { buttons::side_name(state, index) }
                     if let Some(run) = variant.run() {
                         { numbers(state, &metrics, state.runs.incidents().complete(&run.summary)) }
-                        { results::check_summary(state, &run.summary, &run.caveats, false) }
+                        { results::check_summary(state, &run.summary, false) }
                     }
                     if variant.skipped_count > 0 {
                         <p class="c-skipped">{ format!("Runs without {} that this design cannot take.", counted(variant.skipped_count, "shared change")) }</p>

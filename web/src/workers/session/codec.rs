@@ -2,7 +2,7 @@
 
 use js_sys::{Array, Float64Array};
 use netsplit_session::internal::Message;
-use netsplit_session::session::{Response, Session};
+use netsplit_session::session::Response;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::{Report, RunResult};
@@ -52,23 +52,23 @@ impl Service for Simulator {
 
 fn decode_report(item: &JsValue) -> Option<Report> {
     Some(match protocol::read(item, "reply")? {
-        (Response::Ran { run, mut summary, frame }, caveats) => {
+        Response::Ran { run, mut summary, frame } => {
             summary.attach(&protocol::field(item, "charts")?.dyn_ref::<Float64Array>()?.to_vec());
-            Report::Ran(RunResult::new(run, *summary, frame, caveats))
+            Report::Ran(RunResult::new(run, *summary, frame))
         }
-        (response, _) => Report::Response(Box::new(response)),
+        response => Report::Response(Box::new(response)),
     })
 }
 
 /// Encodes responses as one batch. Returns the batch and the buffers to transfer with it.
-pub(super) fn encode_batch(session: &Session, responses: Vec<Response>) -> (Array, Array) {
+pub(super) fn encode_batch(responses: Vec<Response>) -> (Array, Array) {
     let (batch, buffers) = (Array::new(), Array::new());
     for mut response in responses {
         let charts = match &mut response {
             Response::Ran { summary, .. } => Some(Float64Array::from(summary.detach().as_slice())),
             _ => None,
         };
-        let packed = protocol::pack(&(&response, session.caveats(&response)));
+        let packed = protocol::pack(&response);
         buffers.push(&packed.buffer());
         let item = protocol::message("reply", &packed);
         if let Some(charts) = charts {

@@ -14,7 +14,6 @@ use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
 use netsplit_base::frame::Frame;
-use netsplit_base::internal::Caveat;
 use netsplit_base::summary::Summary;
 use netsplit_session::internal::{Message, Reading, RunRequest};
 use netsplit_session::session::{Documents, Response};
@@ -47,18 +46,11 @@ pub struct RunResult {
     pub summary: Shared<Summary>,
     /// The frame at the cursor.
     pub frame: Shared<Frame>,
-    /// Its warnings and notices.
-    pub caveats: Shared<Vec<Caveat>>,
 }
 
 impl RunResult {
-    pub(crate) fn new(run: u32, summary: Summary, frame: Frame, caveats: Vec<Caveat>) -> Self {
-        Self {
-            run,
-            summary: Shared::new(summary),
-            frame: Shared::new(frame),
-            caveats: Shared::new(caveats),
-        }
+    pub(crate) fn new(run: u32, summary: Summary, frame: Frame) -> Self {
+        Self { run, summary: Shared::new(summary), frame: Shared::new(frame) }
     }
 }
 

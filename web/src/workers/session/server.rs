@@ -169,7 +169,7 @@ impl Server {
         }
         let kind =
             if responses.iter().all(Response::is_background) { "progress" } else { "response" };
-        let (batch, buffers) = codec::encode_batch(&self.session, responses);
+        let (batch, buffers) = codec::encode_batch(responses);
         server::post(kind, &batch, &buffers);
     }
 }

@@ -90,12 +90,14 @@ impl Review {
     }
 
     /// Adds the warnings of the further seeds to those of the run, and removes those that they replace.
-    pub fn amend(&self, caveats: &mut Vec<Caveat>) {
-        caveats.retain(|caveat| {
-            caveat.code != CaveatCode::SmallSample
-                || !caveat.slo.as_ref().is_some_and(|slo| self.resampled_slos.contains(slo))
+    pub fn amend(&self, summary: &mut Summary) {
+        summary.edit_caveats(|caveats| {
+            caveats.retain(|caveat| {
+                caveat.code != CaveatCode::SmallSample
+                    || !caveat.slo.as_ref().is_some_and(|slo| self.resampled_slos.contains(slo))
+            });
+            caveats.extend_from_slice(&self.warnings);
         });
-        caveats.extend_from_slice(&self.warnings);
     }
 }
 
@@ -178,7 +180,7 @@ impl ReviewJob {
     fn advance_rerun(&mut self, events: u32) -> Progress {
         let Some(run) = &self.pending else { return Progress::Ended };
         let stored = self.store.advance(run, Detail::Recording, events);
-        let Some((recorded, (summary, _))) =
+        let Some((recorded, summary)) =
             stored.and_then(|run| run.recorded.take().zip(run.summary.take()))
         else {
             return Progress::Running;

@@ -105,8 +105,8 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
             control: "rate".to_owned(),
             text: rate.to_owned(),
             point: {
-                let (summary, caveats) = evaluate_document(&lab_with_rate(rate), 7).unwrap();
-                Point::of(&summary, &caveats)
+                let summary = evaluate_document(&lab_with_rate(rate), 7).unwrap();
+                Point::of(&summary)
             },
         });
         assert_eq!(drain_responses(&mut session), expected);
