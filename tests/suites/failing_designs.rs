@@ -66,7 +66,7 @@ fn wrong_verdicts(design: &Value, fix: &Value, allowed: &[CheckOutcome]) -> Vec<
     let ids = verdicts_of(design);
     let recording = labs::record(&document, 1);
     let facts = EvaluationContext::new(&plan, &recording);
-    let verdicts = evaluation::check_only(&facts, &|id| ids.contains(&id));
+    let verdicts = evaluation::check(&facts, &|id| ids.contains(&id));
     let describe = |id: &&str| match verdicts.iter().find(|verdict| verdict.id == *id) {
         Some(verdict) if allowed.contains(&verdict.holds) => None,
         Some(verdict) => Some(format!("{id} is {:?}: {}", verdict.holds, verdict.says)),

@@ -91,7 +91,7 @@ fn lab_with_slo(lab: &str, verdict: &str) -> Document {
 
 fn check_verdict(document: &Document, recording: &Recording, verdict: &str) -> CheckOutcome {
     let plan = labs::plan(document).expect("a lab");
-    evaluation::check_only(&EvaluationContext::new(&plan, recording), &|id| id == verdict)[0].holds
+    evaluation::check(&EvaluationContext::new(&plan, recording), &|id| id == verdict)[0].holds
 }
 
 #[test]

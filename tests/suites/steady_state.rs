@@ -45,8 +45,7 @@ impl WindowResults {
         let plan = labs::plan(document).expect("a valid scenario");
         let recording = labs::record(document, seed);
         let ids = METRIC_TOLERANCES.map(|(id, ..)| id);
-        let metrics =
-            evaluation::measure_only(&EvaluationContext::new(&plan, &recording), Some(&ids));
+        let metrics = evaluation::measure(&EvaluationContext::new(&plan, &recording), Some(&ids));
         let mut results = BTreeMap::new();
         for (id, absolute, relative) in METRIC_TOLERANCES {
             let value =

@@ -105,9 +105,8 @@ fn run_until(scenario: &Value, seed: u32, end: u32) -> (Recording, CheckOutcome)
     let document = labs::document(scenario);
     let plan = labs::plan(&document).expect("a valid scenario");
     let recording = labs::record(&document, seed);
-    let verdicts = evaluation::check_only(&EvaluationContext::new(&plan, &recording), &|id| {
-        id == "nothing-lost"
-    });
+    let verdicts =
+        evaluation::check(&EvaluationContext::new(&plan, &recording), &|id| id == "nothing-lost");
     (recording, verdicts[0].holds)
 }
 

@@ -36,8 +36,8 @@ impl RunResults {
             skip_fault_free_run(facts);
         }
         Self {
-            metrics: evaluation::measure(facts),
-            verdicts: evaluation::check(facts),
+            metrics: evaluation::measure(facts, None),
+            verdicts: evaluation::check(facts, &|_| true),
             is_truncated: facts.recording.truncated.is_some(),
         }
     }

@@ -85,7 +85,7 @@ impl Design {
         let is_needed_chart =
             |id: &str| recording.truncated.is_none() && backlog::CHARTS.contains(&id);
         let charts =
-            evaluation::charts_only(&EvaluationContext::new(&self.0, &recording), &is_needed_chart);
+            evaluation::charts(&EvaluationContext::new(&self.0, &recording), &is_needed_chart);
         let results = self.evaluate(&recording, Some(&self.with_slo_metrics(metrics)));
         let overflow = || backlog::overflowing(&self.0, &recording);
         (results, backlog::growing(&charts).or_else(overflow))
@@ -125,16 +125,16 @@ impl Design {
     ) -> RunResults {
         let plan = facts.plan;
         let recording = facts.recording;
-        let mut metrics = evaluation::measure_only(facts, ids);
+        let mut metrics = evaluation::measure(facts, ids);
         let is_required = |id: &str| ids.is_none() || plan.wants(id);
-        let mut verdicts = evaluation::check_only(facts, &is_required);
+        let mut verdicts = evaluation::check(facts, &is_required);
         let evaluate_slo = |(want, goal): &(String, Slo)| {
             let result = objective_of(facts, want, goal, &metrics, &verdicts);
             (result.want, result.holds)
         };
         let mut outcomes: Vec<_> = plan.goals.iter().map(evaluate_slo).collect();
         if outcomes.iter().all(|(_, holds)| *holds != CheckOutcome::No) {
-            verdicts.extend(evaluation::check_only(facts, &|id| !is_required(id)));
+            verdicts.extend(evaluation::check(facts, &|id| !is_required(id)));
         }
         outcomes.extend(verdicts.into_iter().map(|verdict| (verdict.name, verdict.holds)));
         if !evaluation::missed_faults(plan, recording).is_empty() {

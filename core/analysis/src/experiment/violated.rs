@@ -57,8 +57,7 @@ pub(super) fn evaluate_checks(
     let is_complete = recording.truncated.is_none();
     let ids: Vec<_> = goals.iter().flatten().filter_map(bounded_metric).collect();
     // Metrics describe the whole measured window, so a truncated run has none.
-    let metrics =
-        if is_complete { evaluation::measure_only(&facts, Some(&ids)) } else { Vec::new() };
+    let metrics = if is_complete { evaluation::measure(&facts, Some(&ids)) } else { Vec::new() };
     let is_requested = |id: &str| {
         let mut goals = goals.iter().flatten();
         goals.any(|goal| matches!(goal, Slo::Verdict(asked) if asked == id))

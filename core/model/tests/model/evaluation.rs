@@ -57,7 +57,7 @@ fn verdict_ids(nodes: &Value, calls: &Value, to: &str) -> Vec<String> {
         routes: vec![RouteSeries::default(); topology.routes.len()],
         ..Recording::default()
     };
-    let verdicts = check(&EvaluationContext::new(&plan, &recording));
+    let verdicts = check(&EvaluationContext::new(&plan, &recording), &|_| true);
     verdicts.into_iter().map(|verdict| verdict.id).collect()
 }
 

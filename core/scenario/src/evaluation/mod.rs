@@ -135,13 +135,9 @@ pub fn verdicts() -> impl Iterator<Item = &'static VerdictDefinition> {
 
 /// Computes the metrics of a run. Metrics that an SLO refers to come first, then the other overall metrics, then the metrics per
 /// request type.
-pub fn measure(facts: &EvaluationContext<'_>) -> Vec<Metric> {
-    measure_only(facts, None)
-}
-
-/// Like [`measure`], but if `ids` is `Some`, computes only the metrics with those ids.
-#[doc(hidden)]
-pub fn measure_only(facts: &EvaluationContext<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
+///
+/// If `ids` is `Some`, it computes only those metrics.
+pub fn measure(facts: &EvaluationContext<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
     let is_asked = |id: &str| ids.is_none_or(|ids| ids.contains(&id));
     let selected =
         metrics_of(supported_observers(facts.recording)).filter(|metric| is_asked(metric.id));
@@ -169,27 +165,15 @@ pub fn measure_only(facts: &EvaluationContext<'_>, ids: Option<&[&str]>) -> Vec<
     metrics
 }
 
-/// Evaluates the built-in checks that apply to a run, and returns their results.
-pub fn check(facts: &EvaluationContext<'_>) -> Vec<Verdict> {
-    check_only(facts, &|_| true)
-}
-
-/// Like [`check`], but evaluates only the checks whose id satisfies `is_asked`.
-#[doc(hidden)]
-pub fn check_only(facts: &EvaluationContext<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
+/// Evaluates the built-in checks that apply to a run and whose id satisfies `is_asked`.
+pub fn check(facts: &EvaluationContext<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
     let verdicts = supported_observers(facts.recording).flat_map(|observer| observer.verdicts);
     let selected = verdicts.filter(|verdict| is_asked(verdict.id));
     selected.filter_map(|verdict| Some(violations::check(facts, verdict)?.0)).collect()
 }
 
-/// Computes the time series charts of a run.
-pub fn charts(facts: &EvaluationContext<'_>) -> Vec<Chart> {
-    charts_only(facts, &|_| true)
-}
-
-/// Like [`charts`], but computes only the charts whose id satisfies `is_asked`.
-#[doc(hidden)]
-pub fn charts_only(facts: &EvaluationContext<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
+/// Computes the time series charts of a run whose id satisfies `is_asked`.
+pub fn charts(facts: &EvaluationContext<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
     let charts = supported_observers(facts.recording).flat_map(|observer| observer.charts);
     let applicable = charts.filter(|chart| is_asked(chart.id) && (chart.applies)(facts.plan));
     let time_axis = TimeAxis::of(facts.recording);

@@ -66,7 +66,7 @@ pub struct RunCaveats {
 impl RunCaveats {
     /// Collects the caveats of a run.
     pub fn of(facts: &EvaluationContext<'_>) -> Self {
-        Self::with_charts(facts, &super::charts_only(facts, &backlog::needs_chart))
+        Self::with_charts(facts, &super::charts(facts, &backlog::needs_chart))
     }
 
     fn with_charts(facts: &EvaluationContext<'_>, charts: &[Chart]) -> Self {

@@ -16,7 +16,7 @@ use serde_json::Value;
 use super::{objective, plan};
 use crate::assumptions::document_of;
 use crate::cause::Family;
-use crate::evaluation::measure_only;
+use crate::evaluation::measure;
 use crate::results::Declaration;
 
 /// A run with more events than this is not repeated.
@@ -51,7 +51,7 @@ pub(super) fn notice(facts: &EvaluationContext<'_>, results: &[ObjectiveResult])
     }
     let strict = Arc::new(plan(&strict).ok()?);
     let recording = Simulation::at_level(Arc::clone(&strict), seed, Level::Totals).run();
-    let metrics = measure_only(&EvaluationContext::new(&strict, &recording), Some(&ids));
+    let metrics = measure(&EvaluationContext::new(&strict, &recording), Some(&ids));
     let failure = passed
         .map(|(want, goal, _)| objective(want, goal, &metrics, &[]))
         .find(|result| recording.truncated.is_none() && result.holds == CheckOutcome::No)?;

@@ -26,8 +26,8 @@ pub fn evaluate_recording(plan: &Plan, recording: &Recording) -> Summary {
 pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
     let plan = facts.plan;
     let recording = facts.recording;
-    let metrics = evaluation::measure(facts);
-    let verdicts = evaluation::check(facts);
+    let metrics = evaluation::measure(facts, None);
+    let verdicts = evaluation::check(facts, &|_| true);
     let mut objectives = Vec::new();
     let mut caveats = caveats::run_caveats(plan, recording);
     caveats.extend(assumed_safeguards::notices(facts, &verdicts));
@@ -38,7 +38,7 @@ pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
         caveats.extend(caveat);
     }
     caveats.extend(cache_errors::notice(facts, &objectives));
-    let charts = evaluation::charts(facts);
+    let charts = evaluation::charts(facts, &|_| true);
     caveats.extend(evaluation::warnings::run_warnings(facts, &charts, &objectives));
     let mut summary = Summary {
         engine: ENGINE.to_owned(),
@@ -206,7 +206,7 @@ fn fails_in_worst_case(facts: &EvaluationContext<'_>, goal: &Slo, metric: Option
     if metric.is_lower_bound {
         return matches!(goal, Slo::Metric { comparison: Comparison::AtMost, .. });
     }
-    let measure = || evaluation::measure_only(facts, Some(&[&metric.id]));
+    let measure = || evaluation::measure(facts, Some(&[&metric.id]));
     objective("", goal, &in_worst_case(facts, measure), &[]).holds == CheckOutcome::No
 }
 

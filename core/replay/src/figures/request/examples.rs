@@ -414,7 +414,7 @@ impl ExampleCollector<'_> {
             let finding = if has_row { Finding::MissingEvent } else { Finding::PhantomEvent };
             self.add_candidate(&finding, (request, None), Instant::ZERO, self.latency(request));
         }
-        for verdict in evaluation::check(facts) {
+        for verdict in evaluation::check(facts, &|_| true) {
             let Some(evidence) = verdict.evidence else {
                 continue;
             };

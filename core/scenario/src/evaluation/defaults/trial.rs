@@ -12,7 +12,7 @@ use netsplit_engine::simulation::Simulation;
 use super::symptom::Symptom;
 use super::{Context, Finding};
 use crate::cause::Family;
-use crate::evaluation::{check_only, measure_only};
+use crate::evaluation::{check, measure};
 
 /// A run with more events than this is not repeated, and so gets no advice on call policies.
 const MAX_EVENTS: u64 = 500_000;
@@ -42,7 +42,7 @@ pub(super) fn improvement(
     let has_failures = symptoms.iter().any(|symptom| symptom.family == Family::Failures);
     let mut ids = vec!["availability"];
     ids.extend(symptoms.iter().map(|symptom| symptom.id.as_str()));
-    let metrics = measure_only(&facts, Some(&ids));
+    let metrics = measure(&facts, Some(&ids));
     let compare = |id: &str| {
         Some((
             summary.metric(id)?,
@@ -64,7 +64,7 @@ pub(super) fn improvement(
 }
 
 fn fixed_verdict(trial: &EvaluationContext<'_>, id: &str) -> Option<String> {
-    let verdict = check_only(trial, &|other| other == id).pop()?;
+    let verdict = check(trial, &|other| other == id).pop()?;
     (verdict.holds == CheckOutcome::Yes).then(|| format!("`{id}` passes"))
 }
 

@@ -71,7 +71,7 @@ pub(super) fn has_untested_local_reads(plan: &Plan, recording: &Recording, node:
 /// True if an SLO wants fresh reads and no read is stale, outside a lab.
 fn meets_freshness_slo(plan: &Plan, recording: &Recording) -> bool {
     let stale_reads = || {
-        evaluation::measure_only(&EvaluationContext::new(plan, recording), Some(&["stale_reads"]))
+        evaluation::measure(&EvaluationContext::new(plan, recording), Some(&["stale_reads"]))
             .first()?
             .value
     };
