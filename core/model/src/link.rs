@@ -63,14 +63,11 @@ impl Link {
     /// Parses the query and fragment of a URL. The leading `?` and `#` are optional.
     pub fn open(query: &str, fragment: &str) -> Self {
         let revisions = Self::built_in_revisions(query, fragment);
-        Self::open_with_revisions(query, fragment, preset_document, &revisions)
+        Self::open_with(query, fragment, preset_document, &revisions)
     }
 
-    /// Like [`Self::open`], but loads labs (example scenarios) through `find`, which maps a lab id to its scenario or to an error
-    /// message.
-    ///
-    /// To support archived versions of a lab, use [`Self::open_with_revisions`].
-    pub fn open_with(
+    /// Opens a link on the one version of its lab that `find` returns.
+    fn open_version(
         query: &str,
         fragment: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,
@@ -83,7 +80,7 @@ impl Link {
         link
     }
 
-    /// Like [`Self::open_with`], but leaves the view settings unchecked.
+    /// Like [`Self::open_version`], but leaves the view settings unchecked.
     fn open_unchecked(
         query: &str,
         fragment: &str,
@@ -151,17 +148,6 @@ impl Link {
     /// Returns an error for each invalid part of the link.
     pub fn follow(text: &str) -> Result<Self, Issues> {
         Self::open_strictly(text, Self::open)
-    }
-
-    /// Like [`Self::follow`], with a custom lab source as for [`Self::open_with`].
-    ///
-    /// # Errors
-    /// Returns an error for each invalid part of the link.
-    pub fn follow_with(
-        text: &str,
-        find: impl FnOnce(&str) -> Result<Document, String>,
-    ) -> Result<Self, Issues> {
-        Self::follow_with_revisions(text, find, &[])
     }
 
     /// Parses a full URL with `open`, and fails if any part of the link is invalid.
@@ -437,11 +423,11 @@ mod tests {
             Ok(presets::first().document())
         };
         let text = "https://example.org/?lab=elsewhere&rate=300/s";
-        let link = Link::follow_with(text, find_custom_lab).unwrap();
+        let link = Link::follow_with(text, find_custom_lab, &[]).unwrap();
         assert_eq!(link.lab.as_deref(), Some("elsewhere"));
         assert!(link.address().starts_with("?lab=elsewhere&v=2&rate=300/s"));
         let (query, fragment) = Link::parts(text);
-        let fallback_link = Link::open_with(query, fragment, |_| Err("found none".to_owned()));
+        let fallback_link = Link::open_with(query, fragment, |_| Err("found none".to_owned()), &[]);
         assert_eq!(fallback_link.lab.as_deref(), Some(DEFAULT_LAB));
         assert_eq!(fallback_link.problems[0].to_string(), "lab: found none");
     }

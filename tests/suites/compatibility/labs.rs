@@ -173,8 +173,7 @@ fn each_kind_of_breaking_change_is_found_and_a_revision_fixes_it() {
         let mut changed = released.clone();
         changed.set(path, value).expect("the lab has this path");
         let broken_links_with = |revisions: &[(u32, Document)]| {
-            let follow =
-                |text: &str| Link::follow_with_revisions(text, |_| Ok(changed.clone()), revisions);
+            let follow = |text: &str| Link::follow_with(text, |_| Ok(changed.clone()), revisions);
             broken_links(&lab, 1, &follow)
         };
         let problems = broken_links_with(&[]);

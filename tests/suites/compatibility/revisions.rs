@@ -31,7 +31,7 @@ fn lab_with_control(control: &str) -> Document {
 fn open_revised_lab(settings: &str) -> Link {
     let revisions = [(0, lab_with_control("oldest")), (1, lab_with_control("older"))];
     let query = format!("lab=start&{settings}");
-    Link::open_with_revisions(&query, "", |_| Ok(lab_with_control("current")), &revisions)
+    Link::open_with(&query, "", |_| Ok(lab_with_control("current")), &revisions)
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn the_engine_of_a_link_selects_the_revision() {
 
 #[test]
 fn a_revision_serves_every_earlier_engine() {
-    let link = Link::open_with_revisions(
+    let link = Link::open_with(
         "lab=start&e=0",
         "",
         |_| Ok(lab_with_control("current")),
@@ -80,7 +80,7 @@ fn a_link_that_fits_no_revision_reports_the_current_lab() {
 fn a_packed_scenario_ignores_revisions() {
     let address = Link::to(lab_with_control("own")).address();
     let (_, fragment) = Link::parts(&address);
-    let link = Link::open_with_revisions(
+    let link = Link::open_with(
         "e=1",
         fragment,
         |_| Ok(lab_with_control("current")),

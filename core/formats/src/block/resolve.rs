@@ -135,7 +135,7 @@ fn load_revision(block: &Block, source: &str, revision: Option<u32>) -> Result<D
     Origin::of_mut(&mut original).revision = revision;
     if let Some(engine) = block.keys.e {
         // Refuses a newer engine.
-        Link::follow_with(&format!("?lab=&e={engine}"), |_| Ok(original.clone()))?;
+        Link::follow_with(&format!("?lab=&e={engine}"), |_| Ok(original.clone()), &[])?;
     }
     Ok(original)
 }
@@ -362,7 +362,7 @@ fn build_link(
     let entry_if_set = |(name, value): (&str, Option<String>)| Some((name.to_owned(), value?));
     link.view = options.into_iter().filter_map(entry_if_set).collect();
     link.view.extend(as_settings(&keys.screen));
-    Link::follow_with(&link.address(), |_| Ok(original.clone())).map_err(|mut issues| {
+    Link::follow_with(&link.address(), |_| Ok(original.clone()), &[]).map_err(|mut issues| {
         for issue in issues.0.iter_mut().filter(|issue| keys.screen.contains_key(&issue.path)) {
             issue.path.insert_str(0, "screen.");
         }

@@ -50,7 +50,7 @@ impl Link {
     }
 
     /// The archived lab revisions that may be needed to open a link. A caller that loads labs itself should also load these,
-    /// and pass them to [`Self::open_with_revisions`].
+    /// and pass them to [`Self::open_with`].
     pub fn revisions_of(query: &str, fragment: &str) -> Vec<Revision> {
         let lab = Self::lab_of(query, fragment);
         let archived = presets::revisions().iter().copied();
@@ -58,22 +58,23 @@ impl Link {
         candidate_revisions(query, lab_revisions, |revision| revision.engine)
     }
 
-    /// Like [`Self::open_with`], but also takes archived versions of the lab (example scenario), for links created by older releases.
+    /// Like [`Self::open`], for a caller that loads labs itself. `find` maps a lab id to its scenario or to an error message, and `revisions`
+    /// are the archived versions of the lab, for links created by older releases.
     ///
     /// Each revision is a pair of the last engine version that shipped it and its scenario. Revisions may be in any order.
-    pub fn open_with_revisions(
+    pub fn open_with(
         query: &str,
         fragment: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,
         revisions: &[(u32, Document)],
     ) -> Self {
-        let current = Self::open_with(query, fragment, find);
+        let current = Self::open_version(query, fragment, find);
         if Self::lab_of(query, fragment).is_none() {
             return current;
         }
         let candidates = candidate_revisions(query, revisions.iter(), |(engine, _)| *engine);
         let mut revision_links = candidates.into_iter().map(|(engine, document)| {
-            let mut link = Self::open_with(query, fragment, |_| Ok(document.clone()));
+            let mut link = Self::open_version(query, fragment, |_| Ok(document.clone()));
             Origin::of_mut(&mut link.original).revision = Some(*engine);
             link
         });
@@ -87,17 +88,17 @@ impl Link {
         chosen.unwrap_or(current)
     }
 
-    /// Like [`Self::follow_with`], with revisions as for [`Self::open_with_revisions`].
+    /// Like [`Self::follow`], with labs as for [`Self::open_with`].
     ///
     /// # Errors
     /// Returns an error for each invalid part of the link.
-    pub fn follow_with_revisions(
+    pub fn follow_with(
         text: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,
         revisions: &[(u32, Document)],
     ) -> Result<Self, Issues> {
         Self::open_strictly(text, |query, fragment| {
-            Self::open_with_revisions(query, fragment, find, revisions)
+            Self::open_with(query, fragment, find, revisions)
         })
     }
 

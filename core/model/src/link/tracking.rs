@@ -63,7 +63,7 @@ mod tests {
     fn a_control_may_have_the_name_of_a_tracking_parameter() {
         let mut lab = presets::first().document();
         lab.set("controls.0.name", "ref".into()).unwrap();
-        let link = Link::follow_with("?lab=start&ref=50/s", |_| Ok(lab)).unwrap();
+        let link = Link::follow_with("?lab=start&ref=50/s", |_| Ok(lab), &[]).unwrap();
         assert_eq!(link.document.get("workload.users.rate"), Some(&"50/s".into()));
     }
 }

@@ -301,7 +301,7 @@ pub fn source_link(source: &Source) -> Result<Link, Issues> {
                     Ok(text) => Ok(Document::parse(text)?),
                     Err(message) => Err(message.clone()),
                 };
-                Link::open_with(query, fragment, |_| lab_document)
+                Link::open_with(query, fragment, |_| lab_document, &[])
             }
         },
         Source::LinkWithRevisions { query, fragment, lab, revisions } => {
@@ -310,7 +310,7 @@ pub fn source_link(source: &Source) -> Result<Link, Issues> {
             for (engine, text) in revisions {
                 parsed_revisions.push((*engine, Document::parse(text)?));
             }
-            Link::open_with_revisions(query, fragment, |_| Ok(lab), &parsed_revisions)
+            Link::open_with(query, fragment, |_| Ok(lab), &parsed_revisions)
         }
         Source::File { text, .. } => {
             Link::to(parse_runnable(text).map_err(|issues| located(text, issues))?)

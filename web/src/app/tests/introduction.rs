@@ -31,7 +31,7 @@ fn lab() -> Document {
 }
 
 fn open_lab(address: &str) -> Rc<State> {
-    let link = Link::follow_with(address, |_| Ok(lab())).unwrap();
+    let link = Link::follow_with(address, |_| Ok(lab()), &[]).unwrap();
     settle(Rc::new(open(&link)).process_requests())
 }
 
@@ -59,7 +59,7 @@ fn only_a_plain_link_gets_the_settings_of_the_introduction() {
     }
     assert_eq!(open_lab("?lab=start&embed=1").linked_view().intro, Some(0));
     for parameters in ["intro=4", "intro=x", "intro=1&step=1"] {
-        let issues = Link::follow_with(&format!("?lab=start&{parameters}"), |_| Ok(lab()));
+        let issues = Link::follow_with(&format!("?lab=start&{parameters}"), |_| Ok(lab()), &[]);
         assert_eq!(issues.unwrap_err().0[0].path, "intro");
     }
 }

@@ -178,7 +178,7 @@ impl Running {
 }
 
 fn follow(address: &str, lab: &Document) -> Link {
-    Link::follow_with(address, |_| Ok(lab.clone()))
+    Link::follow_with(address, |_| Ok(lab.clone()), &[])
         .unwrap_or_else(|issues| panic!("{address}: {issues}"))
 }
 

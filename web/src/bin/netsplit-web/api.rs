@@ -208,7 +208,7 @@ fn resolve_scenario(scenario: &JsValue, catalog: Catalog<'_>) -> Result<Link, Is
     } else {
         let document = catalog.lab(&text).map_err(Issue::whole)?;
         let query = format!("lab={text}");
-        Ok(Link::open_with(&query, "", |_| Ok(document)))
+        Ok(Link::open_with(&query, "", |_| Ok(document), &[]))
     }
 }
 
@@ -225,8 +225,7 @@ fn resolve_link(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
     for revision in Link::revisions_of(query, fragment) {
         revisions.push((revision.engine, catalog.revision(&revision.file_name())?));
     }
-    Link::follow_with_revisions(text, |id| catalog.lab(id), &revisions)
-        .map(|link| retimed_link(link, query))
+    Link::follow_with(text, |id| catalog.lab(id), &revisions).map(|link| retimed_link(link, query))
 }
 
 fn stringify_scenario(scenario: &JsValue) -> Result<String, Issues> {

@@ -109,7 +109,7 @@ fn links_carry_positions() {
         assert_eq!(Link::follow(&address).unwrap().document, link.document);
     }
     std::mem::swap(&mut link.original, &mut link.document);
-    let tidied_link = Link::follow_with(&link.address(), |_| Ok(link.original.clone()));
+    let tidied_link = Link::follow_with(&link.address(), |_| Ok(link.original.clone()), &[]);
     assert_eq!(tidied_link.unwrap().document, link.document);
 }
 
