@@ -219,7 +219,7 @@ mod tests {
         let start: String = opening_text(&lab.document()).chars().take(30).collect();
         for keys in ["", "seed: 2", "set: { rate: 10/s }", "hide: [sentence]", "t: 1s"] {
             let block = Block::parse(&format!("lab: start\nautoplay: false\n{keys}")).unwrap();
-            let poster = Poster::of(&block.resolve(lab.text).unwrap()).unwrap();
+            let poster = Poster::of(&block.resolve(lab.text, &[]).unwrap()).unwrap();
             for (_, svg) in poster.files().unwrap() {
                 assert_eq!(svg.contains(&start), keys.is_empty(), "{keys}");
             }

@@ -59,7 +59,7 @@ fn animated_poster(
     let describe_error =
         |problem: &dyn std::fmt::Display| format!("the poster of {}: {problem}", preset.id);
     let block = Block::parse(&format!("lab: {}\n{keys}", preset.id))
-        .and_then(|block| block.resolve(preset.text));
+        .and_then(|block| block.resolve(preset.text, &[]));
     let block = block.map_err(|errors| describe_error(&errors[0]))?;
     let poster = Poster::of(&block).map_err(|issues| describe_error(&issues))?;
     draw(&poster.without_captions()).map_err(|issue| describe_error(&issue))

@@ -86,7 +86,7 @@ fn design((step, backend): (&str, &str)) -> String {
 }
 
 fn link_of(block: &str) -> Link {
-    Block::parse(block).unwrap().resolve("").unwrap().link
+    Block::parse(block).unwrap().resolve("", &[]).unwrap().link
 }
 
 /// Each figure and chart, as `render` saves it.
@@ -116,7 +116,7 @@ fn screen_files(block: &str) -> Vec<String> {
     if let Some(slider) = controls.iter().find(|it| is_slider(it) && it.name == "secret-attempts") {
         pictures.extend(stage.drag(slider, framing, &run_link).unwrap().pictures);
     }
-    let poster = Poster::of(&Block::parse(block).unwrap().resolve("").unwrap()).unwrap();
+    let poster = Poster::of(&Block::parse(block).unwrap().resolve("", &[]).unwrap()).unwrap();
     let posters = poster.files().unwrap().map(|(_, file)| file);
     pictures.iter().map(|picture| picture.to_svg(None, 1.0)).chain(posters).collect()
 }

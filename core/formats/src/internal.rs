@@ -7,9 +7,7 @@ pub mod yaml {
 pub use crate::block::expectation::{page_truncation, run_case};
 pub use crate::block::poster::poster_name;
 pub use crate::block::race::{variant_document, variant_json};
-pub use crate::block::revision::{
-    block_revisions, pinned_engine, resolve_adjusted, resolve_with_revisions, with_engine,
-};
+pub use crate::block::revision::{block_revisions, pinned_engine, resolve_adjusted, with_engine};
 pub use crate::block::write::block_text;
 pub use crate::input::error::ambiguous;
 pub use crate::picture_link::{MAX_PICTURE_BYTES, link_in_picture, png_with_link, svg_with_link};

@@ -16,7 +16,7 @@ fn check_frozen_block(frozen: &Value) {
         Source::Lab(id) => presets::find(id).unwrap().text,
         _ => frozen["source"].as_str().unwrap_or_default(),
     };
-    let resolved = block.resolve(source).unwrap_or_else(|errors| panic!("{text}: {errors:?}"));
+    let resolved = block.resolve(source, &[]).unwrap_or_else(|errors| panic!("{text}: {errors:?}"));
     let link = &resolved.link;
     super::views::assert_round_trip(link);
     let expectations: Vec<_> = resolved.cases.iter().map(|case| case.expectations.len()).collect();

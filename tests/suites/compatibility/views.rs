@@ -17,7 +17,7 @@ const SITE: &str = "https://someone.github.io/netsplit/labs/raft-replication/";
 fn as_block(link: &Link) -> Resolved {
     let text = block_text(link);
     let source = link.lab.as_ref().map_or("", |id| presets::find(id).unwrap().text);
-    let block = Block::parse(&text).and_then(|block| block.resolve(source));
+    let block = Block::parse(&text).and_then(|block| block.resolve(source, &[]));
     block.unwrap_or_else(|errors| panic!("{text}: {errors:?}"))
 }
 
@@ -141,7 +141,7 @@ fn a_bad_fault_or_screen_parameter_is_reported_at_its_line() {
         ("screen: { select: moon }", "screen.select: expected a node"),
     ] {
         let block = Block::parse(&format!("lab: start\n{key}")).unwrap();
-        let error = &block.resolve(presets::first().text).unwrap_err()[0];
+        let error = &block.resolve(presets::first().text, &[]).unwrap_err()[0];
         assert!(error.line == 2 && error.message.contains(words), "{error}");
     }
 }

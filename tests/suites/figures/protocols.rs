@@ -451,7 +451,7 @@ fn the_manuals_figure_8_overwrites_an_entry_that_a_majority_held() {
         .split("```")
         .filter_map(|block| block.strip_prefix("netsplit"));
     let text = blocks.find(|block| block.contains("majority is overwritten")).unwrap();
-    let run = labs::run(&Block::parse(text).unwrap().resolve("").unwrap().link.document, 1);
+    let run = labs::run(&Block::parse(text).unwrap().resolve("", &[]).unwrap().link.document, 1);
     let replay = Replay::new(run.plan, run.recording);
     for (seconds, terms, callout) in [
         (4.162, ["1", "2", "1"], "Entry 1 is on a majority"),

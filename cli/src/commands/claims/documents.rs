@@ -103,7 +103,7 @@ fn revision_note(
     }
     let mut failed_engine = None;
     for revision in revisions.iter().filter(|_| has_failed) {
-        let Ok(earlier) = with_engine(&block.parsed, revision.engine).resolve("") else {
+        let Ok(earlier) = with_engine(&block.parsed, revision.engine).resolve("", &[]) else {
             continue;
         };
         let mut reports = earlier

@@ -7,7 +7,7 @@
 //! use netsplit_formats::block::Block;
 //!
 //! let block = Block::parse("lab: start\nset: { attempts: 2 }").unwrap();
-//! let resolved = block.resolve(netsplit_model::presets::first().text).unwrap();
+//! let resolved = block.resolve(netsplit_model::presets::first().text, &[], &[]).unwrap();
 //! assert!(resolved.link.address().starts_with("?lab=start&v=2&attempts=2"));
 //! ```
 
@@ -110,12 +110,14 @@ impl Block {
 
     /// Applies the block's settings to `source`, the scenario text loaded from [`Self::source`]. A block with an inline scenario ignores `source`.
     ///
-    /// As in a link, `e` may select an earlier revision of a lab in place of `source`. That needs the Cargo feature `presets`.
+    /// As in a link, `e` may select an earlier revision of a lab in place of `source`. `revisions` has the scenario of each of the block's
+    /// [revisions](revision::block_revisions) that is not built in.
     ///
     /// # Errors
-    /// Everything that is wrong with the scenario, or with a setting, option, step or expectation.
-    pub fn resolve(&self, source: &str) -> Result<Resolved, Vec<BlockError>> {
-        revision::resolve_with_revisions(self, source, &[])
+    /// Everything that is wrong with the scenario, or with a setting, option, step or expectation. Without `e`, these are the
+    /// errors of the current lab, if the block applies to no revision.
+    pub fn resolve(&self, source: &str, revisions: &[String]) -> Result<Resolved, Vec<BlockError>> {
+        revision::resolve_adjusted(self, source, revisions, |_, _| {})
     }
 
     fn source_issue(&self, problem: String) -> Issues {

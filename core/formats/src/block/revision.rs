@@ -27,22 +27,10 @@ pub fn block_revisions(block: &Block) -> Vec<Revision> {
     block.keys.lab.as_ref().map(revisions_of).unwrap_or_default()
 }
 
-/// Like [`Block::resolve`]. `texts` has the scenario of each of the [`block_revisions`] that is not built in.
+/// Like [`Block::resolve`]. `adjust` gets the scenario with the block's settings, and the seed, before any step or design applies.
 ///
 /// # Errors
-/// Those of the revision that `e` selects. Without `e`, those of the current lab, if the block applies to no revision.
-pub fn resolve_with_revisions(
-    block: &Block,
-    source: &str,
-    texts: &[String],
-) -> Result<Resolved, Vec<BlockError>> {
-    resolve_adjusted(block, source, texts, |_, _| {})
-}
-
-/// Like [`resolve_with_revisions`]. `adjust` gets the scenario with the block's settings, and the seed, before any step or design applies.
-///
-/// # Errors
-/// Those of [`resolve_with_revisions`].
+/// Those of [`Block::resolve`].
 pub fn resolve_adjusted(
     block: &Block,
     source: &str,

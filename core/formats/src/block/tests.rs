@@ -5,7 +5,7 @@ use netsplit_model::presets;
 use super::*;
 
 fn resolve(text: &str) -> Resolved {
-    Block::parse(text).unwrap().resolve(presets::first().text).unwrap()
+    Block::parse(text).unwrap().resolve(presets::first().text, &[]).unwrap()
 }
 
 #[test]
@@ -112,7 +112,7 @@ fn a_written_block_runs_the_design_of_its_link() {
 fn every_lab_can_be_written_as_an_inline_scenario() {
     for lab in presets::all() {
         let text = write::block_text(&Link::to(lab.document()));
-        let block = Block::parse(&text).and_then(|block| block.resolve(""));
+        let block = Block::parse(&text).and_then(|block| block.resolve("", &[]));
         let block = block.unwrap_or_else(|errors| panic!("{}: {}", lab.id, errors[0]));
         let actual = block.link.document.scenario();
         let expected = lab.document().scenario();
@@ -148,7 +148,7 @@ fn a_block_opens_the_same_revision_as_a_link() {
     for (lab, engine) in labs.flat_map(|lab| [1, 4, 5].map(|engine| (lab, engine))) {
         let link = Link::follow(&format!("?lab={lab}&e={engine}")).unwrap();
         for text in [format!("lab: {lab}\ne: {engine}"), write::block_text(&link)] {
-            let block = Block::parse(&text).unwrap().resolve(presets::find(lab).unwrap().text);
+            let block = Block::parse(&text).unwrap().resolve(presets::find(lab).unwrap().text, &[]);
             let opened = Link::follow(&block.unwrap().link.address()).unwrap();
             assert_eq!((opened.notices().len(), &opened.document), (0, &link.document), "{text}");
         }
@@ -158,14 +158,14 @@ fn a_block_opens_the_same_revision_as_a_link() {
 #[test]
 fn a_block_from_a_newer_engine_is_refused() {
     let block = Block::parse("lab: start\ne: 999").unwrap();
-    let error = &block.resolve(presets::first().text).unwrap_err()[0];
+    let error = &block.resolve(presets::first().text, &[]).unwrap_err()[0];
     assert!(error.line == 2 && error.message.contains("a newer Netsplit"), "{error}");
 }
 
 #[test]
 fn only_a_block_without_an_engine_falls_back_to_a_revision() {
     // This stands for a current lab that has lost the block's control.
-    let resolve = |text| Block::parse(text).unwrap().resolve(presets::first().text);
+    let resolve = |text| Block::parse(text).unwrap().resolve(presets::first().text, &[]);
     assert_eq!(resolve("lab: bulkhead\nset: { slow: 2 }").unwrap().link.revision(), Some(4));
     assert_eq!(resolve("lab: bulkhead").unwrap().link.revision(), None);
     assert!(resolve("lab: bulkhead\ne: 5\nset: { slow: 2 }").is_err());
@@ -185,6 +185,6 @@ fn a_compared_design_may_have_its_own_scenario_and_seed() {
     assert_eq!(document.get("nodes"), forked.get("nodes"));
     assert_eq!(document.get("workload"), dragged.get("workload"));
     let invalid = Block::parse(&text.replace("seed: 9", "seed: -1")).unwrap();
-    let errors = invalid.resolve(netsplit_model::presets::first().text).unwrap_err();
+    let errors = invalid.resolve(netsplit_model::presets::first().text, &[]).unwrap_err();
     assert!(errors[0].message.contains("expected an integer from 0"), "{errors:?}");
 }

@@ -7,7 +7,6 @@ use serde_json::Value;
 use super::lines::key_of;
 use super::{Content, Excerpt};
 use crate::block::race::variant_document;
-use crate::block::revision::resolve_with_revisions;
 use crate::block::{Block, BlockError, Source, block_keys};
 
 /// True for the text of a block that names a lab or a file.
@@ -75,7 +74,7 @@ pub fn block_link(
             return Err(to_issues(block.source_error(problem)));
         }
     };
-    let resolved = resolve_with_revisions(block, source, revisions).map_err(to_issues)?;
+    let resolved = block.resolve(source, revisions).map_err(to_issues)?;
     let mut link = resolved.link;
     if let [first, second, ..] = &resolved.variants[..] {
         let baseline = variant_document(first, &link.document)?;

@@ -91,7 +91,7 @@ fn a_saved_design_a_block_and_a_baseline_find_their_message() {
     for (name, document) in [
         ("saved design", open_address(&format!("#s1={}", pack(link.document.value()))).0),
         ("block", retimed_block(&block, &lab, &[]).unwrap().link.document),
-        ("embed", open_address(&block_address(&block, &block.resolve(&lab).unwrap().link)).0),
+        ("embed", open_address(&block_address(&block, &block.resolve(&lab, &[]).unwrap().link)).0),
         ("baseline", retimed_link(compared, "e=6").baseline().unwrap().0),
     ] {
         assert_eq!(lost_message(&document, link.seed).as_ref(), Ok(&message), "{name}");

@@ -116,7 +116,7 @@ fn a_link_and_a_block_restore_a_page() {
     for sender in [opened, dragged] {
         let view = with_encoded_link(&sender).embedded_view();
         let text = crate::workers::block_text(&sender.link_request(), &view);
-        let block = Block::parse(&text).unwrap().resolve(&lab().text()).unwrap();
+        let block = Block::parse(&text).unwrap().resolve(&lab().text(), &[]).unwrap();
         for address in [address_bar_link(&sender), view.address(), block.link.address()] {
             assert!(screen(&open_lab(&address)) == screen(&sender), "{address}");
         }

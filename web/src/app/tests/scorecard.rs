@@ -86,7 +86,7 @@ fn a_selected_slo_has_its_own_cause_on_the_page_in_its_link_and_in_its_poster() 
     assert!(texts[1].contains("Storefront"), "{}", texts[1]);
     let encoded = with_encoded_link(&selected);
     let block = crate::workers::block_text(&encoded.link_request(), &encoded.embedded_view());
-    let poster = Poster::of(&Block::parse(&block).unwrap().resolve("").unwrap()).unwrap();
+    let poster = Poster::of(&Block::parse(&block).unwrap().resolve("", &[]).unwrap()).unwrap();
     for screen in [&*visit(&address_bar_link(&selected)).screen, poster.screen()] {
         assert_eq!(screen.scorecard, selected.screen.scorecard);
         assert_eq!(screen.statement, selected.screen.statement);

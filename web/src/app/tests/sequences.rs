@@ -164,7 +164,7 @@ fn assert_shareable(state: &Rc<State>, trail: &[String]) {
         linked.any(|side| ["nodes", "workload"].iter().all(|key| side.get(key) == own.get(key)));
     assert!(has_design, "{trail:#?}");
     let block = crate::workers::block_text(&state.link_request(), &state.embedded_view());
-    let resolved = Block::parse(&block).and_then(|block| block.resolve(""));
+    let resolved = Block::parse(&block).and_then(|block| block.resolve("", &[]));
     assert!(resolved.is_ok(), "{resolved:?}: {trail:#?}");
 }
 

@@ -199,7 +199,7 @@ fn differences(sender: &Rc<State>, lab: &Document) -> Vec<String> {
     let sender = with_encoded_link(sender);
     let (address, page) = (sender.linked_view().address(), Running::of(&sender));
     let text = crate::workers::block_text(&sender.link_request(), &sender.embedded_view());
-    let block = Block::parse(&text).and_then(|block| block.resolve(&lab.text()));
+    let block = Block::parse(&text).and_then(|block| block.resolve(&lab.text(), &[]));
     let block = block.unwrap_or_else(|errors| panic!("{text}{errors:?}"));
     let picture_link = follow(&pictured_view(&sender).address(), lab);
     let picture = Stage::of(&picture_link, Venue::Lesson, &run_link).unwrap();

@@ -1,9 +1,7 @@
 //! Resolves the `netsplit` blocks of a document for the `<netsplit-lab>` element.
 
 use netsplit_formats::block::{Block, BlockError, Source};
-use netsplit_formats::internal::{
-    block_revisions, resolve_with_revisions, variant_json, with_engine,
-};
+use netsplit_formats::internal::{block_revisions, variant_json, with_engine};
 use netsplit_model::presets::{self, Revision};
 use netsplit_session::internal::block_address;
 use serde_json::{Value, json};
@@ -51,8 +49,8 @@ fn resolve(
         (Source::Lab(name) | Source::File(name), None, Some(_)) => {
             return Err(block.source_error(format!("could not load \"{name}\"")));
         }
-        (_, Some((source, revisions)), _) => resolve_with_revisions(&block, source, revisions)?,
-        (_, None, _) => block.resolve("")?,
+        (_, Some((source, revisions)), _) => block.resolve(source, revisions)?,
+        (_, None, _) => block.resolve("", &[])?,
     };
     Ok(json!({
         "link": block_address(&block, &resolved.link),
