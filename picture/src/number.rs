@@ -38,11 +38,6 @@ pub fn percent(share: f64) -> String {
     }
 }
 
-/// Formats a count with its noun: `1 replica`, `3 replicas`.
-pub fn plural(count: usize, noun: &str) -> String {
-    if count == 1 { format!("1 {noun}") } else { format!("{count} {noun}s") }
-}
-
 /// Removes trailing zeros from a decimal number: `2.50` becomes `2.5`, and `3.0` becomes `3`.
 pub fn trimmed(text: &str) -> &str {
     if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { text }

@@ -5,9 +5,10 @@
 
 use netsplit_analysis::views::{Bar, Lane, Operations};
 use netsplit_base::panel::Tone;
+use netsplit_base::params::counted;
 
 use crate::geometry::{Point, Rect};
-use crate::number::{plural, print};
+use crate::number::print;
 use crate::scene::{Anchor, Element, Group, Scene};
 use crate::time_axis::TimeAxis;
 use crate::time_range::{FOOTER_HEIGHT, HEADER_HEIGHT, TimeRangeOptions};
@@ -69,7 +70,7 @@ fn accessible_label(operations: &Operations, highlight: Highlight<'_>) -> String
     };
     format!(
         "{} from {:.3} s to {:.3} s{evidence_clause}",
-        plural(bars, "operation"),
+        counted(bars, "operation"),
         operations.from,
         operations.to
     )

@@ -1,9 +1,10 @@
 //! The timeline: the whole run as a bar, with faults, story cues, verdict evidence and the playhead.
 
+use netsplit_base::params::counted;
 use netsplit_base::summary::FaultSpan;
 
 use crate::geometry::{Point, Rect};
-use crate::number::{plural, print};
+use crate::number::print;
 use crate::scene::{Element, Group, Scene};
 use crate::spans::{self, LabelPlacer};
 use crate::time_axis::{RIGHT, TimeAxis};
@@ -49,7 +50,7 @@ pub fn draw(options: &TimelineOptions<'_>) -> Scene {
         "Timeline at {:.3} s of {} s, {}",
         options.cursor,
         print(axis.duration),
-        plural(fault_count, "fault")
+        counted(fault_count, "fault")
     );
     scene.elements.extend(draw_track(&axis, bar, options));
     scene.elements.extend(draw_ticks(&axis, bar));

@@ -1,12 +1,13 @@
 //! The descriptions of the diagram for screen readers and tooltips.
 
 use netsplit_base::frame::{Frame, ProcessFrame, RouteFrame};
+use netsplit_base::params::counted;
 use netsplit_base::status::Status;
 use netsplit_base::topology::{NodeShape, RouteShape, Topology};
 use netsplit_base::unit::Unit;
 use netsplit_replay::internal::drawing::Drawing;
 
-use crate::number::{percent, plural};
+use crate::number::percent;
 use crate::scene::{Element, Scene};
 use crate::typography::{display_text, name};
 
@@ -44,11 +45,11 @@ fn describe_node(topology: &Topology, frame: &Frame, index: usize, has_zones: bo
     let up = running.clone().count();
     let label = if node.label == node.name { String::new() } else { name(&node.label) };
     let mut parts =
-        vec![node_name(topology, index), label, name(&node.kind), plural(count, "replica")];
+        vec![node_name(topology, index), label, name(&node.kind), counted(count, "replica")];
     let auxiliaries = &node.auxiliaries;
     parts.extend(
         (auxiliaries.count > 0)
-            .then(|| plural(auxiliaries.count as usize, &name(&auxiliaries.role))),
+            .then(|| counted(auxiliaries.count as usize, &name(&auxiliaries.role))),
     );
     parts.extend(ratio_text(
         running.map(|state| state.utilisation).sum::<f64>() / up.max(1) as f64,

@@ -11,11 +11,11 @@ mod messages;
 mod traffic;
 
 use netsplit_analysis::views::{CausalRelation, SpaceTime};
+use netsplit_base::params::counted;
 use netsplit_base::summary::Evidence;
 use netsplit_base::topology::Topology;
 
 use crate::geometry::{Point, Rect};
-use crate::number::plural;
 use crate::scene::{Element, Scene};
 use crate::time_axis::TimeAxis;
 use crate::time_range::{FOOTER_HEIGHT, HEADER_HEIGHT, TimeRangeOptions};
@@ -77,11 +77,11 @@ fn accessible_label(diagram: &SpaceTime) -> String {
     let message_count = if total > 0 {
         format!("{} of {total} messages", diagram.messages.len())
     } else {
-        plural(diagram.messages.len(), "message")
+        counted(diagram.messages.len(), "message")
     };
     format!(
         "{message_count} and {} from {:.3} s to {:.3} s",
-        plural(diagram.events.len(), "event"),
+        counted(diagram.events.len(), "event"),
         diagram.from,
         diagram.to
     )

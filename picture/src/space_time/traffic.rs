@@ -3,9 +3,10 @@
 use std::fmt::Write as _;
 
 use netsplit_analysis::views::SpaceTime;
+use netsplit_base::params::counted;
 
 use crate::geometry::{Point, Rect};
-use crate::number::{plural, print};
+use crate::number::print;
 use crate::scene::{Anchor, Element};
 use crate::typography::Face;
 
@@ -43,8 +44,10 @@ pub(super) fn draw_histogram(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
     }
     let bin_count = f64::from(diagram.traffic.len() as u32);
     let bin_seconds = (diagram.to - diagram.from) / bin_count;
-    let title =
-        format!("{} sent, at most {peak} in {bin_seconds:.4} s", plural(total as usize, "message"));
+    let title = format!(
+        "{} sent, at most {peak} in {bin_seconds:.4} s",
+        counted(total as usize, "message")
+    );
     let label = Face::Small.fit("all messages", plot.x - 12.0).into_owned();
     let at = Point::new(plot.x - 8.0, base - 4.0);
     let (left, right) = (Point::new(plot.x, base), Point::new(plot.right(), base));
