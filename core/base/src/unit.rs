@@ -21,6 +21,11 @@ pub enum Unit {
 }
 
 impl Unit {
+    /// A count as [`Self::Count`] prints it, with its noun: `1 write`, `2 entries`.
+    pub fn counted(count: u32, noun: &str) -> String {
+        crate::params::counted(Self::Count.print(f64::from(count)), noun)
+    }
+
     /// Prints a value with its unit: `99.8 %`, `412 ms`, `486 /s`.
     pub fn print(self, value: f64) -> String {
         let (number, unit) = self.parts(value);

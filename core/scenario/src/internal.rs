@@ -93,7 +93,6 @@ pub use crate::scenario::document::{Origin, value_at};
 pub use crate::scenario::positions::moves_since;
 pub use crate::scenario::standard::control_names;
 pub use crate::stores::leadership::logs::{Group as ReplicaGroup, VisibleLog, VisibleLogs};
-pub use crate::stores::mode::counted;
 pub use crate::stores::paxos::observer::decrees::Decrees;
 pub use crate::stores::quorum::observer::under_replicated::stored_version;
 

@@ -18,7 +18,6 @@ pub mod raft;
 pub mod single;
 pub(crate) mod wipes;
 
-pub(crate) use mode::counted;
 pub use mode::{ReplicaWork, StoreMode};
 pub(crate) use quorum::limits::{needs_hash_ring, reads_every_replica, returns_without_hints};
 pub(crate) use quorum::variants::unused_read_routing;

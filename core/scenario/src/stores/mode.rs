@@ -5,7 +5,6 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
 use netsplit_base::topology::Auxiliaries;
-use netsplit_base::unit::Unit;
 use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::vocabulary::MessageKind;
 
@@ -98,10 +97,4 @@ pub trait StoreMode {
 
     /// The settings from which the engine creates the protocol state machine of each of the store's processes.
     fn machine(&self, zones: &[String]) -> Arc<dyn MachineSettings>;
-}
-
-/// A count with its noun: `1 write`, `2 writes`.
-pub fn counted(count: u32, singular: &str, plural: &str) -> String {
-    let noun = if count == 1 { singular } else { plural };
-    format!("{} {noun}", Unit::Count.print(f64::from(count)))
 }

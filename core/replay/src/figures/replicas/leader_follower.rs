@@ -22,7 +22,6 @@ use crate::figures::drawing::{Content, Drawing, Label, Row, Style, Token};
 use crate::figures::episode::Episode;
 use crate::figures::system::SystemSource;
 use netsplit_scenario::internal::cause::{Cause, Harm};
-use netsplit_scenario::internal::counted;
 
 /// The log entries that are drawn, and how many of them a failover may have dropped.
 const VISIBLE_ENTRIES: u32 = 8;
@@ -194,7 +193,7 @@ impl LeaderFollowerSource {
             .filter_map(|index| self.lost_write_cause(cursor, process, index, moment.at))
             .collect();
         if losses.is_empty() {
-            let entries = counted(log.length - log.matched, "entry", "entries");
+            let entries = Unit::counted(log.length - log.matched, "entry");
             // Only the measured causes show which writes are lost.
             let callout = match cursor.causes {
                 Some(_) => Style::Good.label("The failover loses no acknowledged write"),
@@ -202,7 +201,7 @@ impl LeaderFollowerSource {
             };
             return (Style::Idle.label(format!("{entries} to discard")), callout);
         }
-        let lost = format!("{} lost", counted(losses.len() as u32, "write", "writes"));
+        let lost = format!("{} lost", Unit::counted(losses.len() as u32, "write"));
         (
             Style::Bad.label(&lost),
             Style::Bad.label(effect_with_cause(moment.plan, &lost, losses.first().copied())),
@@ -284,7 +283,7 @@ impl LeaderFollowerSource {
         let text = match logs.iter().map(|log| log.missing).max() {
             Some(max_lag @ 1..) => format!(
                 "The slowest follower is {} behind the leader.",
-                counted(max_lag, "entry", "entries")
+                Unit::counted(max_lag, "entry")
             ),
             _ => "Every replica has the leader's whole log.".to_owned(),
         };
@@ -396,8 +395,7 @@ impl Source for LeaderFollowerSource {
                 drawing.subject = vertex;
             } else if log.missing > 0 && !is_leader_up {
                 card.notes.push(
-                    Style::Waiting
-                        .label(format!("lacks {}", counted(log.missing, "entry", "entries"))),
+                    Style::Waiting.label(format!("lacks {}", Unit::counted(log.missing, "entry"))),
                 );
             } else if replica.tone == Tone::Busy {
                 card.notes.push(Style::Waiting.label(&replica.state));

@@ -3,6 +3,7 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
+use netsplit_base::unit::Unit;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::multi_leader::{
@@ -19,7 +20,6 @@ use crate::figures::example::Partner;
 use crate::figures::traffic::Traffic;
 
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::counted;
 
 /// The maximum number of siblings to list.
 const MAX_SIBLINGS: usize = 3;
@@ -346,8 +346,7 @@ impl Source for MultiLeaderSource {
         for (state, [_, applied]) in states.iter().zip(&self.applied) {
             let missing = total.saturating_sub(count_so_far(applied));
             let values = self.value_and_clock_labels(state);
-            let (state, tone) =
-                lag_state((missing > 0).then(|| counted(missing, "write", "writes")));
+            let (state, tone) = lag_state((missing > 0).then(|| Unit::counted(missing, "write")));
             figure.replicas.push(Replica { values, state, tone, ..Replica::default() });
         }
         if let Some((since, pair)) = conflict {

@@ -27,7 +27,6 @@ use crate::figures::episode::Episode;
 use crate::figures::example::Partner;
 use crate::figures::history::{History, ProcessState};
 use crate::figures::traffic::{Traffic, Transit};
-use netsplit_scenario::internal::counted;
 use netsplit_scenario::internal::stored_version;
 
 /// A version that a replica stored. The field order sorts by key, replica and time.
@@ -347,7 +346,7 @@ impl QuorumSource {
             }
             if replica >= members {
                 let hints = moment.report(self.store.first_process + replica, ReportName::Hints);
-                let hints = counted(hints.unwrap_or(0) as u32, "hint", "hints");
+                let hints = Unit::counted(hints.unwrap_or(0) as u32, "hint");
                 return Replica {
                     values: vec![(hints, String::new())],
                     state: "spare".to_owned(),

@@ -19,7 +19,6 @@ use crate::figures::system::SystemSource;
 use crate::figures::{Body, Source};
 use crate::replay::utilisation;
 use netsplit_scenario::internal::RouterSettings;
-use netsplit_scenario::internal::counted;
 use netsplit_scenario::node_kinds::router::params::Division;
 
 /// The shard index of a key whose owner the recording does not show.
@@ -286,7 +285,7 @@ fn heading_and_caption(settings: &RouterSettings, figure: &Ring) -> (String, Str
         Layout::Ring => (
             format!(
                 "Consistent hashing: {} per shard",
-                counted(settings.points, "virtual node", "virtual nodes")
+                Unit::counted(settings.points, "virtual node")
             ),
             "Each key belongs to the next virtual node clockwise on the hash ring.",
         ),
@@ -354,7 +353,7 @@ impl Source for RingSource {
             text = format!(
                 "{text} Migrated so far: {} of {}.",
                 figure.moved,
-                counted(figure.moving, "key", "keys")
+                Unit::counted(figure.moving, "key")
             );
         }
         if let Some(busiest) = figure
@@ -393,7 +392,7 @@ impl Source for RingSource {
             if let Some(card) =
                 shard_vertex(shard_index).map(|vertex| &mut drawing.cards[vertex as usize])
             {
-                card.tag = Style::Plain.label(counted(shard.keys, "key", "keys"));
+                card.tag = Style::Plain.label(Unit::counted(shard.keys, "key"));
                 card.shard = Some(shard_index);
             }
         }

@@ -11,6 +11,7 @@
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Span;
+use netsplit_base::unit::Unit;
 use netsplit_engine::driver::ConsistencyLevel;
 use netsplit_engine::observer::{CheckResult, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Plan;
@@ -18,7 +19,6 @@ use netsplit_engine::recording::StoreCall;
 
 use super::staleness::{Read, is_successful_read, reads};
 use super::{history, read_guarantees, scope};
-use crate::stores::counted;
 use crate::violations;
 
 /// The verdict for stores with a staleness bound.
@@ -82,11 +82,11 @@ fn first_violation(
     let version_clause = version_clause.unwrap_or_default();
     let message = format!(
         "{} exceeded the staleness bound of {bound}{version_clause}. At {:.3} s, a read of key {} returned a value that was {:.3} s out of date and missed {}.",
-        counted(violations.len() as u32, "read", "reads"),
+        Unit::counted(violations.len() as u32, "read"),
         call.invoked.as_secs(),
         call.key,
         read.outdated.as_secs(),
-        counted(read.behind, "write", "writes")
+        Unit::counted(read.behind, "write")
     );
     Some(Evidence {
         at: call.invoked.as_secs(),

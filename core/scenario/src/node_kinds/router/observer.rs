@@ -22,7 +22,6 @@ use netsplit_engine::vocabulary::{Observed, Verb};
 
 use super::settings::RouterSettings;
 use crate::censoring::censoring_time;
-use crate::stores::counted;
 
 /// The observer of shard routers.
 pub(in crate::node_kinds) const ROUTERS: Observer = Observer {
@@ -254,7 +253,7 @@ fn log_line(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<
         (
             format!(
                 "finishes rebalancing, with {} so far",
-                counted(migration_count() as u32, "key migration", "key migrations")
+                Unit::counted(migration_count() as u32, "key migration")
             ),
             false,
         )

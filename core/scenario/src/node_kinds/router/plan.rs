@@ -5,6 +5,7 @@ use std::sync::Arc;
 use netsplit_base::internal::collect_map;
 use netsplit_base::params::{Issues, Path, shorten, unknown};
 use netsplit_base::topology::Subtitle;
+use netsplit_base::unit::Unit;
 use netsplit_engine::driver::FanOut;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
@@ -13,7 +14,6 @@ use super::params::{Division, Router};
 use super::settings::{RouterSettings, region};
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::Deed;
-use crate::stores::counted;
 
 /// The maximum number of shards of a router.
 const MAX_SHARDS: usize = 50;
@@ -43,7 +43,7 @@ impl NodeKind for Router {
         };
         // The number of shards in use can change during the run.
         let prefix = if self.active_shard_count() < self.shards.len() { "up to " } else { "" };
-        let shards = counted(self.shards.len() as u32, "shard", "shards");
+        let shards = Unit::counted(self.shards.len() as u32, "shard");
         Subtitle::new(processes, &[&format!("{prefix}{shards}"), strategy])
     }
 

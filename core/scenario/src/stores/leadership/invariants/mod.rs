@@ -1,6 +1,7 @@
 //! Checks the safety invariants of a replica group after each observation, and keeps the first violation of each.
 
 use netsplit_base::internal::SortedMap;
+use netsplit_base::params::counted;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
@@ -220,14 +221,14 @@ impl InvariantChecker {
             broken: self.two_leaders.clone(),
             cases: (self.leader_by_term.len(), "elected leaders"),
             says: format!(
-                "{} a leader, and no term had two.",
-                format_count(self.leader_by_term.len(), "term had", "terms had")
+                "{} had a leader, and no term had two.",
+                counted(self.leader_by_term.len(), "term")
             ),
         }
     }
 
     pub fn log_matching(&self) -> Finding {
-        let entries = format_count(self.first_appends.len(), "entry was", "entries were");
+        let entries = entries_were(self.first_appends.len());
         Finding {
             broken: self.log_matching_violation.clone(),
             cases: (self.first_appends.len(), "log entries"),
@@ -241,13 +242,13 @@ impl InvariantChecker {
             cases: (self.elections_won as usize, "elected leaders"),
             says: format!(
                 "in {}, the new leader had every committed entry.",
-                format_count(self.elections_won as usize, "election", "elections")
+                counted(self.elections_won as usize, "election")
             ),
         }
     }
 
     pub fn state_machine_safety(&self) -> Finding {
-        let entries = format_count(self.committed_entries.len(), "entry was", "entries were");
+        let entries = entries_were(self.committed_entries.len());
         Finding {
             broken: self.state_machine_violation.clone(),
             cases: (self.committed_entries.len(), "committed entries"),
@@ -258,8 +259,9 @@ impl InvariantChecker {
     }
 }
 
-fn format_count(count: usize, singular: &str, plural: &str) -> String {
-    format!("{count} {}", if count == 1 { singular } else { plural })
+/// A count of log entries as the subject of a sentence.
+fn entries_were(count: usize) -> String {
+    format!("{} {}", counted(count, "entry"), if count == 1 { "was" } else { "were" })
 }
 
 impl ViolationKind {
