@@ -9,6 +9,7 @@ use crate::node_kinds::{self, contract::NodeContext};
 use crate::scenario::Call;
 use crate::scenario::challenge::validate::first_matching_param;
 use crate::scenario::challenge::{CHALLENGE_KEY, Editable, matches_ancestor, matches_path};
+use crate::scenario::diff::{self, join_path};
 use crate::scenario::document::value_at;
 use crate::scenario::part_slider::PartSlider;
 use crate::scenario::settings::Setting;
@@ -73,7 +74,7 @@ impl Document {
         let mut limits = Issues::default();
         let original_locked = locked_part(self, &challenge.editable, None)?;
         let solution_locked = locked_part(solution, &challenge.editable, Some(&mut limits))?;
-        report_differences(&original_locked, &solution_locked, "", &mut changes);
+        report_differences(&original_locked, &solution_locked, &mut changes);
         changes.or(()).and(limits.or(()))
     }
 
@@ -204,27 +205,17 @@ impl EditableMask<'_> {
     }
 }
 
-fn join_path(path: &str, key: &str) -> String {
-    if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") }
-}
-
 /// Reports each path at which two locked parts differ.
-fn report_differences(before: &Value, after: &Value, path: &str, issues: &mut Issues) {
-    if before == after || issues.room() == 0 {
-        return;
-    }
-    if let (Value::Object(old), Value::Object(new)) = (before, after) {
-        let added_keys = new.keys().filter(|key| !old.contains_key(*key));
-        for key in old.keys().chain(added_keys) {
-            report_differences(&before[key], &after[key], &join_path(path, key), issues);
-        }
-        return;
-    }
-    let change = match (before, after) {
-        (Value::Null, _) => "adding",
-        (_, Value::Null) => "removing",
-        _ => "changing",
-    };
-    let problem = format!("this challenge does not allow {change} {path}");
-    issues.0.push(Issue::whole(problem));
+fn report_differences(before: &Value, after: &Value, issues: &mut Issues) {
+    diff::walk("", &[before, after], &mut |path, values| {
+        let change = match values {
+            _ if issues.room() == 0 => return Vec::new(),
+            [Value::Object(_), Value::Object(_)] => return diff::keys(values),
+            [Value::Null, _] => "adding",
+            [_, Value::Null] => "removing",
+            _ => "changing",
+        };
+        issues.0.push(Issue::whole(format!("this challenge does not allow {change} {path}")));
+        Vec::new()
+    });
 }

@@ -13,6 +13,7 @@ pub(crate) mod call;
 pub(crate) mod challenge;
 mod control;
 pub(crate) mod control_target;
+pub mod diff;
 pub(crate) mod document;
 mod fault;
 pub(crate) mod fault_clause;

@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Field;
 use netsplit_scenario::internal::settings::Setting;
-use netsplit_scenario::scenario::{Document, Provenance};
+use netsplit_scenario::scenario::{Document, Provenance, diff};
 use serde_json::{Map, Value};
 
 const PROVENANCE_KEY: &str = "provenance";
@@ -23,7 +23,9 @@ pub(crate) fn update_provenance(before: &Value, after: &mut Document) {
         return;
     };
     let mut updated_marks = ProvenanceEntries(marks.clone());
-    updated_marks.mark_changes("", Some(before), Some(after.value()));
+    diff::walk("", &[before, after.value()], &mut |path, values| {
+        updated_marks.mark_change(path, values)
+    });
     if updated_marks.0 != *marks {
         // A top-level key can always be set.
         let _ = after.set(PROVENANCE_KEY, updated_marks.0.into());
@@ -33,41 +35,28 @@ pub(crate) fn update_provenance(before: &Value, after: &mut Document) {
 struct ProvenanceEntries(Map<String, Value>);
 
 impl ProvenanceEntries {
-    fn mark_changes(&mut self, path: &str, before: Option<&Value>, after: Option<&Value>) {
-        match (before, after) {
-            _ if before == after || Setting::is_presentation(path) => {}
-            (Some(Value::Object(before)), Some(Value::Object(after))) => {
-                let added_keys = after.keys().filter(|key| !before.contains_key(*key));
-                for key in before.keys().chain(added_keys) {
-                    let child_path = format!("{path}.{key}");
-                    self.mark_changes(
-                        child_path.trim_start_matches('.'),
-                        before.get(key),
-                        after.get(key),
-                    );
-                }
+    /// Marks a difference, or returns the keys below which it lies.
+    fn mark_change(&mut self, path: &str, values: &[&Value]) -> Vec<String> {
+        match values {
+            _ if Setting::is_presentation(path) => {}
+            [Value::Object(_), Value::Object(_)] => return diff::keys(values),
+            [Value::Array(before), Value::Array(after)] if before.len() == after.len() => {
+                return (0..after.len()).map(|index| index.to_string()).collect();
             }
-            (Some(Value::Array(before)), Some(Value::Array(after))) => {
-                self.mark_list_changes(path, before, after);
-            }
+            [Value::Array(before), Value::Array(after)] => self.move_items(path, before, after),
             _ => {
                 self.take_entries_under(path);
-                if after.is_some() {
+                if !values[1].is_null() {
                     self.mark_declared(path.to_owned());
                 }
             }
         }
+        Vec::new()
     }
 
-    /// Updates the provenance of a list's items. If items were added or removed, each remaining item keeps its provenance at its new index.
-    fn mark_list_changes(&mut self, path: &str, before: &[Value], after: &[Value]) {
+    /// Updates a list to which items were added or from which they were removed. Each remaining item keeps its provenance at its new index.
+    fn move_items(&mut self, path: &str, before: &[Value], after: &[Value]) {
         let item_path = |index: usize| format!("{path}.{index}");
-        if before.len() == after.len() {
-            for (index, (before, after)) in before.iter().zip(after).enumerate() {
-                self.mark_changes(&item_path(index), Some(before), Some(after));
-            }
-            return;
-        }
         let old_marks: Vec<_> =
             (0..before.len()).map(|index| self.take_entries_under(&item_path(index))).collect();
         for (index, value) in after.iter().enumerate() {

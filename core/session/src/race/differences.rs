@@ -9,6 +9,7 @@ use netsplit_scenario::internal::settings::Setting;
 use netsplit_scenario::internal::{
     differing_sliders, input_text, part_controls, remove_sliders, standard_path, value_at,
 };
+use netsplit_scenario::scenario::diff;
 use netsplit_scenario::scenario::{Control, Document, controls};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -60,7 +61,7 @@ impl Differences {
         let mut paths = Vec::new();
         for section in Setting::sections().filter(|key| Setting::affects_run(key)) {
             let values: Vec<_> = written.iter().map(|json| &json[section]).collect();
-            differing_paths(section, &values, &mut paths);
+            diff::walk(section, &values, &mut |path, values| descend(path, values, &mut paths));
         }
         // A node that one design lacks explains the calls around it.
         sort::by_key(&mut paths, |path| !is_node(path));
@@ -202,35 +203,23 @@ fn value_word(text: &str) -> String {
     word.to_owned()
 }
 
-/// Collects the deepest paths at which the values differ. Positions and labels do not affect a run.
-fn differing_paths(path: &str, values: &[&Value], paths: &mut Vec<String>) {
-    if values.iter().all(|value| *value == values[0]) {
-        return;
-    }
-    let length = values[0].as_array().map(Vec::len);
-    let is_aligned = values.iter().all(|value| value.as_array().map(Vec::len) == length);
-    let keys = if values.iter().all(|value| value.is_object()) {
+/// The keys below which the values at `path` differ. If there are none, it adds `path` to `paths`. Positions and labels do not affect a run.
+fn descend(path: &str, values: &[&Value], paths: &mut Vec<String>) -> Vec<String> {
+    if !Setting::affects_run(path) {
+        Vec::new()
+    } else if values.iter().all(|value| value.is_object()) {
         let differs = |tag: &&str| values.iter().any(|value| value[*tag] != values[0][*tag]);
-        let objects = values.iter().filter_map(|value| value.as_object());
-        match ["kind", "mode"].into_iter().find(differs) {
-            Some(tag) => vec![tag.to_owned()],
-            None => distinct(objects.flat_map(Map::keys).cloned()),
-        }
-    } else if let Some(length) = length.filter(|_| is_aligned) {
+        let tag = ["kind", "mode"].into_iter().find(differs);
+        tag.map_or_else(|| diff::keys(values), |tag| vec![tag.to_owned()])
+    } else if let Some(length) = diff::common_length(values) {
         let key = |index: usize| {
             let name = values[0][index]["name"].as_str().filter(|name| !name.is_empty());
             name.map_or_else(|| index.to_string(), str::to_owned)
         };
         (0..length).map(key).collect()
     } else {
-        return paths.push(path.to_owned());
-    };
-    for key in keys.iter().filter(|key| Setting::affects_run(&format!("{path}.{key}"))) {
-        let mut children = Vec::new();
-        for value in values {
-            children.push(value.get(key).or(value_at(value, key)).unwrap_or(&Value::Null));
-        }
-        differing_paths(&format!("{path}.{key}"), &children, paths);
+        paths.push(path.to_owned());
+        Vec::new()
     }
 }
 

@@ -6,7 +6,7 @@ use netsplit_scenario::editing::apply;
 use netsplit_scenario::internal::{
     PartSlider, differing_sliders, fault_values, remove_sliders, standard_path,
 };
-use netsplit_scenario::scenario::{Document, controls};
+use netsplit_scenario::scenario::{Document, controls, diff};
 use serde_json::Value;
 
 use crate::experiment::seeds::Estimate;
@@ -33,7 +33,9 @@ fn differing_settings(before: &Document, after: &Document) -> Vec<Setting> {
     if let (Ok(old), Ok(new)) = (before.scenario(), after.scenario()) {
         let mut written = [old.write(), new.write()];
         written.iter_mut().for_each(remove_sliders);
-        collect_differences(&mut Vec::new(), &written[0], &written[1], &mut changed);
+        diff::walk("", &written.each_ref(), &mut |path, values| {
+            descend(path, values, &mut changed)
+        });
     }
     // A group that only one design has lists its defaults too.
     changed.retain(|(path, _)| before.get(path) != after.get(path));
@@ -96,45 +98,33 @@ fn is_one_control(before: &Document, after: &Document) -> bool {
     })
 }
 
-/// Collects the path and the old value of each difference.
-fn collect_differences(
-    path: &mut Vec<String>,
-    old: &Value,
-    new: &Value,
-    changed: &mut Vec<(String, Value)>,
-) {
-    let keys: Vec<_> = path.iter().map(String::as_str).collect();
-    if old == new || !netsplit_scenario::internal::settings::Setting::affects_run(&keys.join(".")) {
-        return;
-    }
+/// The keys below which the old and the new value at `path` differ. If there are none, it adds the path and the old value to `changed`.
+fn descend(path: &str, values: &[&Value], changed: &mut Vec<(String, Value)>) -> Vec<String> {
+    let (old, new) = (values[0], values[1]);
+    let keys: Vec<_> = path.split('.').collect();
     let is_container =
-        matches!(keys[..], ["global" | "calls"] | ["calls", _,] | ["calls", _, "retry"]);
-    let mut children = Vec::new();
-    if let (Value::Array(old), Value::Array(new)) = (old, new)
-        && old.len() == new.len()
-        && new.iter().all(Value::is_object)
-    {
-        let is_faults = keys == ["faults"];
-        for (index, (old, new)) in old.iter().zip(new).enumerate() {
-            let name = new["name"]
+        matches!(keys[..], ["global" | "calls"] | ["calls", _] | ["calls", _, "retry"]);
+    let object_count = diff::common_length(values)
+        .filter(|length| (0..*length).all(|index| new[index].is_object()));
+    if !netsplit_scenario::internal::settings::Setting::affects_run(path) {
+        Vec::new()
+    } else if let Some(length) = object_count {
+        let key = |index: usize| {
+            let is_kept =
+                |name: &&str| path == "faults" && !name.is_empty() && old[index]["name"] == *name;
+            new[index]["name"]
                 .as_str()
-                .filter(|name| is_faults && !name.is_empty() && old["name"] == *name);
-            children.push((name.map_or(index.to_string(), str::to_owned), old, new));
-        }
+                .filter(is_kept)
+                .map_or_else(|| index.to_string(), str::to_owned)
+        };
+        (0..length).map(key).collect()
     } else if is_container
         || old.is_object() && new.is_object() && VARIANT_KEYS.iter().all(|tag| old[tag] == new[tag])
     {
-        let [old_keys, new_keys] =
-            [old, new].map(|value| value.as_object().into_iter().flat_map(serde_json::Map::keys));
-        let keys = old_keys.chain(new_keys.filter(|key| old.get(key).is_none()));
-        children.extend(keys.map(|key| (key.clone(), &old[key], &new[key])));
+        diff::keys(values)
     } else {
-        changed.push((path.join("."), old.clone()));
-    }
-    for (key, old, new) in children {
-        path.push(key);
-        collect_differences(path, old, new, changed);
-        path.pop();
+        changed.push((path.to_owned(), old.clone()));
+        Vec::new()
     }
 }
 
