@@ -42,10 +42,10 @@ const labPage = (template, id, base) =>
   template.replace("<html ", `<html data-building data-lab="${id}" `).replace("<!-- lab:base -->", `<base href="${base}">`);
 
 /**
- * The names and texts of the files in a folder of `core/model`.
+ * The names and texts of the files in a folder of `core/labs`.
  * @param {string} folder
  */
-const modelFiles = (folder) => filesIn(`core/model/${folder}`).map((name) => [name, readFileSync(`core/model/${folder}/${name}`, "utf8")]);
+const labFiles = (folder) => filesIn(`core/labs/${folder}`).map((name) => [name, readFileSync(`core/labs/${folder}/${name}`, "utf8")]);
 
 /** @param {string} site */
 export function writeProvisional(site) {
@@ -59,7 +59,7 @@ export function writeProvisional(site) {
   for (const page of ["labs", "glossary", "reference", "docs", "docs/changelog", ...manual]) save(`${page}/index.html`, STILL_BUILDING);
   save(CHECKER_PAGE, STILL_BUILDING);
 
-  const [labs, challenges] = ["presets", "challenges"].map((folder) => modelFiles(folder).map(([, text]) => ({ ...JSON.parse(text), text })));
+  const [labs, challenges] = ["presets", "challenges"].map((folder) => labFiles(folder).map(([, text]) => ({ ...JSON.parse(text), text })));
   for (const { id, text, introduction } of [...labs, ...challenges]) {
     save(`labs/${id}.json`, text);
     const screens = introduction ? [id, `${id}.intro`] : [id];
@@ -70,7 +70,7 @@ export function writeProvisional(site) {
       for (const name of id === FIRST_LAB ? [id, `${id}.home`] : [id]) save(`posters/${name}${ending}`, placeholder(""));
     }
   }
-  const revisions = modelFiles("revisions");
+  const revisions = labFiles("revisions");
   for (const [name, text] of revisions) save(`labs/${name}`, text);
   const listed = labs.map(({ id, family, title, story }) => ({ id, family, title, claim: story.claim, keywords: story.keywords, controls: [], metrics: [] }));
   save("labs/index.json", JSON.stringify(listed));

@@ -38,9 +38,9 @@ function addBinary(site) {
  * @param {string} folder
  */
 function addLabs(folder) {
-  for (const name of ["revisions", "challenges"]) cpSync(`core/model/${name}`, folder, { recursive: true });
-  const labs = filesIn("core/model/presets").map((name) => {
-    const text = readFileSync(path.join("core/model/presets", name), "utf8");
+  for (const name of ["revisions", "challenges"]) cpSync(`core/labs/${name}`, folder, { recursive: true });
+  const labs = filesIn("core/labs/presets").map((name) => {
+    const text = readFileSync(path.join("core/labs/presets", name), "utf8");
     const { id, title } = JSON.parse(text);
     writeFileSync(path.join(folder, `${id}.json`), text);
     return [id, [title, hash(text)]];

@@ -20,10 +20,11 @@ use std::process::ExitCode;
 
 use clap::error::ErrorKind;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
-use netsplit_core::config_export::Format;
-use netsplit_core::link::Link;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::{products, run_export};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_formats::run_export;
+use netsplit_interop::config_export::Format;
+use netsplit_interop::products;
+use netsplit_labs::link::Link;
 
 use crate::{EXIT_INVALID, embedded, output, source};
 pub(crate) use check::Check;
@@ -403,7 +404,7 @@ impl Selection {
 
 /// Takes the figure from the link's walkthrough step, as the web page does, unless the link sets it itself.
 fn apply_step_view(link: &mut Link) {
-    if let Some((_, step)) = netsplit_core::internal::model::linked_step(link) {
+    if let Some((_, step)) = netsplit_labs::link::step::linked_step(link) {
         let figure = step.figure.filter(|_| link.shown("figure").is_none());
         link.view.extend(figure.map(|id| ("figure".to_owned(), id)));
     }

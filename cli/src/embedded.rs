@@ -9,7 +9,7 @@ use std::panic;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use netsplit_core::link::Link;
+use netsplit_labs::link::Link;
 
 use crate::arguments::{self, Arguments};
 use crate::{commands, output, source};

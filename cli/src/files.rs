@@ -4,7 +4,7 @@ use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use netsplit_core::params::{Issue, Issues};
+use netsplit_base::params::{Issue, Issues};
 use same_file::Handle;
 
 use crate::{embedded, output, source};

@@ -6,7 +6,6 @@
 
 mod arguments;
 mod commands;
-#[doc(hidden)]
 pub mod embedded;
 mod files;
 mod markdown;
@@ -21,7 +20,7 @@ mod trials;
 use std::process::ExitCode;
 
 use arguments::Arguments;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_base::summary::CheckOutcome;
 
 /// Exit code for invalid input.
 const EXIT_INVALID: u8 = 2;

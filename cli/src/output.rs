@@ -2,10 +2,9 @@
 
 use std::io::{self, ErrorKind, IsTerminal, Write};
 
-use netsplit_core::input::update_source;
-use netsplit_core::internal::scenario::standardized;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::scenario::{Document, is_yaml};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_formats::input::update_source;
+use netsplit_scenario::scenario::{Document, is_yaml, standardized};
 use serde::Serialize;
 
 use crate::embedded;

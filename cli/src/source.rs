@@ -4,17 +4,18 @@ use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 
-use netsplit_core::block::Source;
-use netsplit_core::input::{decode, scenario_json};
-use netsplit_core::internal::formats::{
-    Content, MAX_PICTURE_BYTES, block_link, parse_block, read_input,
-};
-use netsplit_core::internal::session::{block_address, retimed_link};
-use netsplit_core::link::Link;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::presets;
-use netsplit_core::scenario::{Document, located};
-use netsplit_core::{experiment, history};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_checker::history;
+use netsplit_formats::block::Source;
+use netsplit_formats::input::{decode, scenario_json};
+use netsplit_formats::picture_link::MAX_PICTURE_BYTES;
+use netsplit_formats::reader::blocks::{block_link, parse_block};
+use netsplit_formats::reader::{Content, read_input};
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{Document, located};
+use netsplit_session::message_fault::opening::{block_address, retimed_link};
 
 use crate::{embedded, markdown, output};
 
@@ -203,7 +204,7 @@ fn parse_scenario(name: &str, text: &str) -> Result<Link, Issues> {
 /// Adds the line and column to each issue that originates in a scenario file. Issues caused by `--set` get no position.
 pub(crate) fn positioned(mut issues: Issues) -> Issues {
     for text in take_loaded_files() {
-        let plan_result = Document::parse(&text).and_then(|document| experiment::plan(&document));
+        let plan_result = Document::parse(&text).and_then(|document| runner::plan(&document));
         let Err(file_issues) = plan_result else {
             continue;
         };

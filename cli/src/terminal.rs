@@ -1,7 +1,7 @@
 //! Prose for the standard output. On a terminal it is wrapped, and coloured unless `NO_COLOR` is set.
 
 use console::{Style, Term};
-use netsplit_core::summary::CheckOutcome;
+use netsplit_base::summary::CheckOutcome;
 use textwrap::{Options, WordSeparator, WordSplitter};
 
 use crate::embedded;

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-use netsplit_core::experiment::Experiment;
+use netsplit_analysis::experiment::Experiment;
 use rayon::ThreadPoolBuilder;
 
 /// Runs an experiment's trials on `jobs` threads, and calls `on_progress` after each trial.

@@ -13,22 +13,22 @@ use std::sync::Arc;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use kernel::Kernel;
-use netsplit_core::consensus::ClientCommand;
-use netsplit_core::consensus::CommandId;
-use netsplit_core::consensus::key_value::{Command, KeyValue};
-use netsplit_core::consensus::raft::Parameters;
-use netsplit_core::experiment::{self, catalogue};
-use netsplit_core::plan::Plan;
-use netsplit_core::presets;
-use netsplit_core::random::Seed;
-use netsplit_core::recording::{Budget, Level, Recording};
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::simulation::Simulation;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::time::Instant;
-use netsplit_core::verdicts::checker::{self, CheckOptions};
-use netsplit_core::verdicts::linearizability::{self, Options};
+use netsplit_base::random::Seed;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_base::time::Instant;
+use netsplit_checker::verdicts::checker::{self, CheckOptions};
+use netsplit_checker::verdicts::linearizability;
+use netsplit_checker::verdicts::linearizability::Options;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Budget, Level, Recording};
+use netsplit_engine::simulation::Simulation;
+use netsplit_labs::presets;
+use netsplit_machines::consensus::key_value::{Command, KeyValue};
+use netsplit_machines::consensus::raft::Parameters;
+use netsplit_machines::consensus::{ClientCommand, CommandId};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner::{self, catalogue};
+use netsplit_scenario::scenario::Document;
 use raft::Group;
 
 const LABS: &[&str] = &["start", "layered-architecture", "load-balancing"];
@@ -107,7 +107,7 @@ fn document(name: &str) -> Document {
 
 fn plan(name: &str) -> Arc<Plan> {
     let scenario = document(name).scenario().expect("it is fine");
-    Arc::new(netsplit_core::planner::plan(&scenario, &catalogue()).expect("it is fine"))
+    Arc::new(netsplit_scenario::planner::plan(&scenario, &catalogue()).expect("it is fine"))
 }
 
 fn record(plan: &Arc<Plan>) -> Recording {
@@ -143,7 +143,8 @@ fn run(bencher: Bencher<'_, '_>, name: &str) {
 fn engine_long(bencher: Bencher<'_, '_>, events: u64) {
     let document = Document::parse(LONG_TEXT).expect("written above");
     let scenario = document.scenario().expect("it is fine");
-    let plan = Arc::new(netsplit_core::planner::plan(&scenario, &catalogue()).expect("it is fine"));
+    let plan =
+        Arc::new(netsplit_scenario::planner::plan(&scenario, &catalogue()).expect("it is fine"));
     bencher.counter(ItemsCount::new(events)).bench(|| {
         let simulation = Simulation::new(Arc::clone(&plan), Seed(1)).with_budget(events);
         let recording = simulation.run();
@@ -157,7 +158,7 @@ fn engine_long(bencher: Bencher<'_, '_>, events: u64) {
 fn check_history(bencher: Bencher<'_, '_>) {
     let text = history::text(10_000, 10);
     bencher.bench(|| {
-        let history = netsplit_core::history::read(black_box(&text)).expect("written by `text`");
+        let history = netsplit_checker::history::read(black_box(&text)).expect("written by `text`");
         let finding = linearizability::check(&history, &Options::default()).expect("a register");
         assert_eq!(finding.holds, CheckOutcome::Yes);
     });
@@ -178,7 +179,7 @@ fn three_tiers(bencher: Bencher<'_, '_>) {
 fn sampled(bencher: Bencher<'_, '_>, scenario: &str) {
     const EVENTS: u64 = 2_000_000;
     let document = Document::parse(scenario).expect("a scenario");
-    let plan = Arc::new(experiment::plan(&document).expect("it is fine"));
+    let plan = Arc::new(runner::plan(&document).expect("it is fine"));
     bencher.counter(ItemsCount::new(EVENTS)).bench(|| {
         let simulation = Simulation::at_level(Arc::clone(&plan), Seed(1), Level::Sample(1_000));
         assert_eq!(simulation.with_budget(EVENTS).run().events, EVENTS);
@@ -224,7 +225,7 @@ fn raft_simulated(bencher: Bencher<'_, '_>, users: u64) {
 #[divan::bench(args = IN_FLIGHT, sample_count = 20)]
 fn raft_judged(bencher: Bencher<'_, '_>, users: u64) {
     raft(bencher, users, |plan| {
-        drop(black_box(experiment::evaluate_recording(plan, &record(plan))));
+        drop(black_box(runner::evaluate_recording(plan, &record(plan))));
     });
 }
 
@@ -242,7 +243,7 @@ fn raft_plan(users: u64) -> Arc<Plan> {
         document.set(path, value).expect("it is there");
     }
     let scenario = document.scenario().expect("it is fine");
-    Arc::new(netsplit_core::planner::plan(&scenario, &catalogue()).expect("it is fine"))
+    Arc::new(netsplit_scenario::planner::plan(&scenario, &catalogue()).expect("it is fine"))
 }
 
 fn writes(recording: &Recording) -> usize {
@@ -256,7 +257,7 @@ fn writes(recording: &Recording) -> usize {
 #[divan::bench(args = LABS, sample_count = 50)]
 fn read_and_plan(bencher: Bencher<'_, '_>, lab: &str) {
     let document = document(lab);
-    bencher.bench(|| experiment::plan(black_box(&document)));
+    bencher.bench(|| runner::plan(black_box(&document)));
 }
 
 /// Computes the metrics, charts and verdicts of a recording.
@@ -264,7 +265,7 @@ fn read_and_plan(bencher: Bencher<'_, '_>, lab: &str) {
 fn judge_run(bencher: Bencher<'_, '_>, name: &str) {
     let plan = plan(name);
     let recording = record(&plan);
-    bencher.bench(|| experiment::evaluate_recording(&plan, black_box(&recording)));
+    bencher.bench(|| runner::evaluate_recording(&plan, black_box(&recording)));
 }
 
 /// Builds the keyframes that a replay needs before its first frame.

@@ -7,7 +7,7 @@ use std::hint::black_box;
 use std::io::{BufRead, BufReader, BufWriter, Write};
 
 use divan::counter::ItemsCount;
-use netsplit_core::system_import::Importer;
+use netsplit_interop::system_import::Importer;
 use serde_json::{Value, json};
 
 const FILE: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/million.otlp.jsonl");

@@ -10,8 +10,8 @@ use std::time::Duration;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use failsafe::{Config, backoff, failure_policy};
-use netsplit_core::resilience::{BreakerSettings, CircuitBreaker, Permit, State, TripCondition};
-use netsplit_core::time::{Instant, Span};
+use netsplit_machines::resilience::{BreakerSettings, CircuitBreaker, Permit, State, TripCondition};
+use netsplit_base::time::{Instant, Span};
 use parking_lot::Mutex;
 
 use crate::policies::Clock;

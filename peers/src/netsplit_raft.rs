@@ -1,8 +1,7 @@
 //! The benchmark workload for Netsplit's Raft: it replicates and counts 16-byte entries.
 
-use netsplit_core::consensus::ClientCommand;
-use netsplit_core::consensus::StateMachine;
-use netsplit_core::consensus::raft::Parameters;
+use netsplit_machines::consensus::{ClientCommand, StateMachine};
+use netsplit_machines::consensus::raft::Parameters;
 
 use super::raft_group::Group;
 

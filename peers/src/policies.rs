@@ -5,8 +5,8 @@ use std::time::Instant as Now;
 
 use governor::clock::MonotonicClock;
 use governor::{Quota, RateLimiter};
-use netsplit_core::resilience::{Grant, TokenBucket, TokenBucketSettings};
-use netsplit_core::time::{Instant, Span};
+use netsplit_machines::resilience::{Grant, TokenBucket, TokenBucketSettings};
+use netsplit_base::time::{Instant, Span};
 
 /// A rate so high that no call is rejected, so every call takes the same code path.
 const RATE: u32 = 1_000_000_000;

@@ -5,12 +5,12 @@
 use std::error::Error;
 use std::{env, fs};
 
-use netsplit_core::experiment;
-use netsplit_core::link::DEFAULT_SEED;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{self, Document};
-use netsplit_core::time::Instant;
+use netsplit_base::time::Instant;
+use netsplit_labs::link::DEFAULT_SEED;
 use netsplit_picture::{STYLE, figure, svg};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::{editing, runner};
 
 /// The figure sizes on the page, in a wide embed and on a phone.
 const SIZES: [(f64, f64); 3] = [(840.0, 380.0), (680.0, 220.0), (340.0, 260.0)];
@@ -24,9 +24,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     let mut document = Document::parse(&text).map_err(|issues| issues.to_string())?;
     for setting in settings {
         let (name, value) = setting.split_once('=').ok_or("expected NAME=VALUE")?;
-        scenario::apply(&mut document, name, value).map_err(|issue| issue.to_string())?;
+        editing::apply(&mut document, name, value).map_err(|issue| issue.to_string())?;
     }
-    let run = experiment::run(&document, DEFAULT_SEED).map_err(|issues| issues.to_string())?;
+    let run = runner::run(&document, DEFAULT_SEED).map_err(|issues| issues.to_string())?;
     let replay = Replay::new(run.plan, run.recording);
     println!("<!doctype html><meta charset=\"utf-8\"><style>{STYLE}");
     println!("body {{ background: var(--panel); color: var(--ink); font: 12px system-ui }}");

@@ -293,7 +293,7 @@ mod tests {
     use super::*;
     use crate::svg::to_text;
     use netsplit_analysis::views::excerpt;
-    use netsplit_core::verdicts::checker::{CheckOptions, parse_and_check};
+    use netsplit_checker::verdicts::checker::{CheckOptions, parse_and_check};
 
     fn draw_history(events: &[(u32, &str, &str, &str)], width: f64) -> Scene {
         let lines = events.iter().map(|(process, kind, function, value)| {

@@ -4,16 +4,19 @@ use std::sync::{Arc, OnceLock};
 
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Instant;
-use netsplit_replay::figures::Figure;
-use netsplit_replay::internal::drawing::{self, TimeMap};
-use netsplit_replay::internal::{
-    Beats, Blueprint, Highlight, LabelChange, Query, figure_for, on_shared_axis, set_highlight,
-};
+use netsplit_replay::figures::architecture::blueprint::{Blueprint, LabelChange};
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_replay::figures::beats::Beats;
+use netsplit_replay::figures::cursor::Query;
+use netsplit_replay::figures::time_map::{TimeMap, on_shared_axis};
+use netsplit_replay::figures::{Figure, design, drawing, tags};
 use netsplit_replay::replay::Replay;
-use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::DIAGRAM;
 use netsplit_scenario::scenario::Document;
-use netsplit_session::internal::{Callout, Clip};
+use netsplit_session::finding::Finding;
+use netsplit_session::finding::clip::Clip;
+use netsplit_session::screen::Callout;
 
 use crate::chart::{self, ChartOptions};
 use crate::diagram::{Diagram, Marks, describe_drawn};
@@ -98,16 +101,25 @@ impl<'a> Renderer<'a> {
         self.figure_for(&id.into(), at)
     }
 
-    pub(crate) fn figure_for(&self, query: &Query, at: f64) -> Result<Scene, Issue> {
+    /// Makes the pictures show the diagnosis in a finding of its run.
+    pub fn show_diagnosis(&mut self, finding: &Finding) {
+        self.highlight = finding.highlight().clone();
+    }
+
+    /// Draws the figure that a query asks for.
+    ///
+    /// # Errors
+    /// If the run has no such figure.
+    pub fn figure_for(&self, query: &Query, at: f64) -> Result<Scene, Issue> {
         let (seconds, at) = (at, Instant::from_secs(at));
         if query.id == DIAGRAM {
             let diagram = self.diagram.get_or_init(|| {
                 let topology = &self.run.summary.topology;
-                let sliders = netsplit_scenario::internal::raised_sliders(&self.run.plan);
+                let sliders = netsplit_scenario::assumptions::raised_sliders(&self.run.plan);
                 Diagram::of_design(
                     topology.clone(),
                     self.blueprint.clone(),
-                    drawing::Tag::all(sliders, topology),
+                    tags::Tag::all(sliders, topology),
                 )
             });
             let mut frame = self.replay.frame(at);
@@ -135,7 +147,7 @@ impl<'a> Renderer<'a> {
         let snapshot = if self.changes.is_empty() {
             snapshot
         } else {
-            drawing::with_changes(&snapshot, &self.changes)
+            design::with_changes(&snapshot, &self.changes)
         };
         let snapshot = self.beats.applied_to(&snapshot).unwrap_or(snapshot);
         let sheet = self.sheet(drawing::of(&snapshot).design.is_some());
@@ -164,14 +176,14 @@ impl<'a> Renderer<'a> {
 
     /// The content of a figure other than the diagram.
     pub(crate) fn snapshot(&self, query: &Query, at: f64) -> Option<Figure> {
-        netsplit_analysis::internal::measure_causes(&self.replay, self.run);
-        set_highlight(&self.replay, &self.highlight);
-        figure_for(&self.replay, query, Instant::from_secs(at))
+        netsplit_analysis::diagnosis::measure_causes(&self.replay, self.run);
+        self.replay.set_highlight(&self.highlight);
+        self.replay.figure_for(query, Instant::from_secs(at))
     }
 
     /// The time axis of a figure that follows one operation.
     pub(crate) fn axis(&self, query: &Query, at: f64) -> Option<TimeMap> {
-        drawing::of(&figure_for(&self.replay, query, Instant::from_secs(at))?).time_map.clone()
+        drawing::of(&self.replay.figure_for(query, Instant::from_secs(at))?).time_map.clone()
     }
 
     /// A chart with its title and legend. With a cursor, the legend has the values at that time.

@@ -188,7 +188,7 @@ fn lane_for_row(row: &WaterfallSpan, end: f64) -> Lane {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_replay::figures::request::LatencyCategory;
+    use netsplit_replay::figures::request::latency_category::LatencyCategory;
 
     use super::*;
 

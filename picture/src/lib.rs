@@ -34,12 +34,9 @@
 pub mod chart;
 pub mod diagram;
 pub mod excerpt;
-#[doc(hidden)]
 pub mod export;
 pub mod figure;
 pub mod geometry;
-#[doc(hidden)]
-pub mod internal;
 pub mod latency_breakdown;
 pub mod layout;
 pub mod number;
@@ -57,11 +54,11 @@ pub mod typography;
 mod waterfall;
 
 mod curve;
-mod embed_height;
-mod linked;
-mod poster;
+pub mod embed_height;
+pub mod linked;
+pub mod poster;
 mod spans;
-mod stage;
+pub mod stage;
 mod steps;
 
 /// The style sheet of every scene: the variables of both themes, and the classes of the shapes.

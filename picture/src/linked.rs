@@ -4,20 +4,32 @@ use std::sync::Arc;
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
-use netsplit_model::internal::{View, reference_run};
-use netsplit_model::link::{DEFAULT_SEED, Link};
+use netsplit_labs::link::baseline::reference_run;
+use netsplit_labs::link::{DEFAULT_SEED, Link};
+use netsplit_labs::view::View;
 use netsplit_replay::figures;
-use netsplit_replay::internal::Query;
+use netsplit_replay::figures::cursor::Query;
 use netsplit_replay::replay::narration;
-use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::DIAGRAM;
 use netsplit_scenario::scenario::Document;
-use netsplit_session::internal::{
-    Clip, Differences, EarlierRun, Finder, Finding, FindingOptions, Lesson, Progress, Race,
-    RaceKind, Results, Screen, Statement, Step, TradeOffRequest, Venue, design_of,
-    has_same_results, introduction, preparation_edit, race_metrics, step_comparison, step_document,
-    story_cue, worst_run,
+use netsplit_session::finding::clip::Clip;
+use netsplit_session::finding::subjects::worst_run;
+use netsplit_session::finding::{Finder, Finding, FindingOptions, step_comparison};
+use netsplit_session::race::differences::Differences;
+use netsplit_session::race::lineup::design_of;
+use netsplit_session::race::numbers::race_metrics;
+use netsplit_session::race::trade_off::TradeOffRequest;
+use netsplit_session::screen::Screen;
+use netsplit_session::screen::cue::story_cue;
+use netsplit_session::screen::lesson::{Lesson, Step, Venue};
+use netsplit_session::screen::results::{
+    EarlierRun, Progress, Race, RaceKind, Results, has_same_results,
 };
+use netsplit_session::screen::statement::Statement;
+use netsplit_session::screen::target::preparation_edit;
+use netsplit_session::session::introduction::introduction;
+use netsplit_session::session::step_document;
 use netsplit_session::session::{Design, Documents, OpenedLink, SpeedProfile};
 
 use crate::export::Renderer;

@@ -1,7 +1,7 @@
 //! Number formatting for SVG attributes and labels.
 
 /// A coordinate as text: at most two decimals, never `NaN`, never `-0`.
-pub fn print(value: f64) -> String {
+pub(crate) fn print(value: f64) -> String {
     let mut text = String::new();
     append_coordinate(&mut text, value);
     text
@@ -27,7 +27,7 @@ pub(crate) fn append_coordinate(text: &mut String, value: f64) {
 }
 
 /// Formats a ratio as a percentage: `41 %`, `0.3 %`. Only exactly 0 and 1 give 0 % and 100 %.
-pub fn percent(share: f64) -> String {
+pub(crate) fn percent(share: f64) -> String {
     let percentage = if share.is_finite() { share * 100.0 } else { 0.0 };
     match percentage {
         h if h <= 0.0 => "0 %".to_owned(),

@@ -1,12 +1,15 @@
 //! Posters: the opening scene of an embedded block as an SVG animation. A page shows the poster until the engine runs.
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_formats::block::Resolved;
-use netsplit_formats::internal::variant_document;
-use netsplit_model::internal::{View, ViewStep};
-use netsplit_model::link::Link;
-use netsplit_scenario::internal::{question, value_text};
-use netsplit_session::internal::{RaceKind, Screen, Venue, step_document};
+use netsplit_formats::block::{Resolved, variant_document};
+use netsplit_labs::link::Link;
+use netsplit_labs::view::{View, ViewStep};
+use netsplit_scenario::censoring::value_text;
+use netsplit_scenario::scenario::question::question;
+use netsplit_session::screen::Screen;
+use netsplit_session::screen::lesson::Venue;
+use netsplit_session::screen::results::RaceKind;
+use netsplit_session::session::step_document;
 
 use crate::embed_height::{FIGURE_SIZE, extra_height};
 use crate::geometry::Point;
@@ -208,8 +211,8 @@ fn opening_link(block: &Resolved) -> Result<Link, Issues> {
 #[cfg(test)]
 mod tests {
     use netsplit_formats::block::Block;
-    use netsplit_model::presets;
-    use netsplit_scenario::internal::opening_text;
+    use netsplit_labs::presets;
+    use netsplit_scenario::scenario::question::opening_text;
 
     use super::*;
 

@@ -177,7 +177,7 @@ impl Element {
     }
 
     /// A path with an explicit stroke width.
-    pub fn stroke(class: impl Into<Cow<'static, str>>, data: String, width: f64) -> Self {
+    pub(crate) fn stroke(class: impl Into<Cow<'static, str>>, data: String, width: f64) -> Self {
         let stroke = Some(width);
         Self::new(class, Shape::Path { data, stroke })
     }
@@ -208,7 +208,7 @@ impl Element {
 
     /// Sets this element's tooltip text.
     #[must_use]
-    pub fn titled(mut self, title: impl Into<String>) -> Self {
+    pub(crate) fn titled(mut self, title: impl Into<String>) -> Self {
         self.title = Some(title.into());
         self
     }

@@ -30,7 +30,6 @@ pub fn in_both_themes(scene: &Scene) -> String {
 
 /// Renders a looping SVG animation, which shows frame `still` where animation is disabled. A single frame gives a static picture. Without a
 /// theme, it follows the reader's colour scheme.
-#[doc(hidden)]
 pub fn file(frames: &[Scene], still: usize, theme: Option<Theme>, scale: f64) -> String {
     let style = style_sheet(theme, frames.len(), still);
     render_with_style(&frames[still], &style, scale, |out| write_frames(out, frames, still))
@@ -50,7 +49,7 @@ pub(crate) fn write_frames(out: &mut String, frames: &[Scene], still: usize) {
 
 /// Makes an SVG file respond to the URL fragments `#still`, `#dark` and `#dark-still`. They are needed because some browsers do not pass the page's
 /// colour scheme or reduced-motion preference to an image.
-pub(crate) fn with_fragments(file: &str) -> String {
+pub fn with_fragments(file: &str) -> String {
     let unclosed_svg = file.trim_end().strip_suffix("</svg>").unwrap_or(file);
     let dark = theme::resolved(Theme::Dark);
     format!(

@@ -8,9 +8,9 @@ use crate::scene::{Anchor, Element};
 use crate::typography::Face;
 
 /// The left margin of a picture with a time axis, in pixels. It holds a chart's y-axis labels.
-pub const LEFT: f64 = 50.0;
+pub(crate) const LEFT: f64 = 50.0;
 /// The right margin of a picture with a time axis, in pixels.
-pub const RIGHT: f64 = 18.0;
+pub(crate) const RIGHT: f64 = 18.0;
 
 /// A linear mapping between time and x coordinates.
 #[derive(Clone, Copy, PartialEq, Debug)]

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 /// The maximum number of characters shown for a name. A longer name is truncated with an ellipsis.
-pub const NAME_LIMIT: usize = 40;
+pub(crate) const NAME_LIMIT: usize = 40;
 
 /// Size and weight of a line of text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -89,7 +89,7 @@ pub fn name(text: &str) -> String {
 }
 
 /// Sanitises a text for display: one line, no invisible characters, and at most `limit` characters.
-pub fn display_text(text: &str, limit: usize) -> String {
+pub(crate) fn display_text(text: &str, limit: usize) -> String {
     sanitised(text, limit).into_owned()
 }
 

@@ -1,7 +1,8 @@
 //! The rows of a waterfall, for the latency breakdown.
 
 use netsplit_base::panel::Tone;
-use netsplit_replay::figures::request::{Lane, LatencyCategory};
+use netsplit_replay::figures::request::Lane;
+use netsplit_replay::figures::request::latency_category::LatencyCategory;
 
 use crate::geometry::{Point, Rect};
 use crate::scene::{Anchor, Element};

@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::{env, fs};
 
-use netsplit_core::presets::{self, Preset};
+use netsplit_labs::presets::{self, Preset};
 
 use crate::lab::{Lab, Snapshot};
 use crate::progress::run_step;

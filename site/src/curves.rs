@@ -3,10 +3,10 @@
 use std::env;
 use std::path::Path;
 
-use netsplit_core::internal::scenario::ResolvedPage;
-use netsplit_core::internal::session::{DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX};
-use netsplit_core::params::Issues;
-use netsplit_core::presets::{self, Preset};
+use netsplit_base::params::Issues;
+use netsplit_labs::presets::{self, Preset};
+use netsplit_scenario::scenario::introduction::ResolvedPage;
+use netsplit_session::session::curves::{DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX};
 
 /// Writes `ID.curves.json` for each lab, the first page of its introduction and the home page. This takes 5,000 runs, so non-release builds write empty curves for every lab but the
 /// first.

@@ -1,6 +1,6 @@
 //! The static gallery page: the search, a few animated posters, the learning paths, then a card for every lab.
 
-use netsplit_core::presets::{LearningPath, family_title, learning_paths};
+use netsplit_labs::presets::{LearningPath, family_title, learning_paths};
 use netsplit_picture::svg::escape_html;
 
 use crate::lab::{Lab, WIDE_SIZE};
@@ -106,7 +106,7 @@ fn render_card(lab: &Lab) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::presets;
+    use netsplit_labs::presets;
 
     #[test]
     #[ignore = "slow: cargo xtask test"]

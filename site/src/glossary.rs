@@ -47,7 +47,7 @@ fn render_entry(term: &Term) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::presets;
+    use netsplit_labs::presets;
 
     #[test]
     fn glossary_terms_are_sorted_and_link_to_labs() {

@@ -2,25 +2,29 @@
 
 use std::sync::Arc;
 
-use netsplit_core::experiment::{self, Run};
-use netsplit_core::figures::{DIAGRAM, Figure};
-use netsplit_core::frame::Frame;
-use netsplit_core::internal::model::Subject;
-use netsplit_core::internal::replay::{Blueprint, figure_for};
-use netsplit_core::internal::scenario::{ResolvedPage, opening_text, question};
-use netsplit_core::internal::session::{Finding, FindingOptions, page_document};
-use netsplit_core::link::DEFAULT_SEED;
-use netsplit_core::params::Issues;
-use netsplit_core::presets::{GalleryEntry, Preset};
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{Document, Scenario, controls};
-use netsplit_core::time::Instant;
-use netsplit_core::topology::Topology;
-use netsplit_picture::diagram::Marks;
+use netsplit_base::frame::Frame;
+use netsplit_base::params::Issues;
+use netsplit_base::time::Instant;
+use netsplit_base::topology::Topology;
+use netsplit_labs::link::DEFAULT_SEED;
+use netsplit_labs::presets::{GalleryEntry, Preset};
+use netsplit_labs::subject::Subject;
+use netsplit_picture::diagram::{Diagram, Marks};
 use netsplit_picture::export::scale_to_fit;
-use netsplit_picture::internal::{Sheet, design_diagram, draw_figure, with_fragments};
+use netsplit_picture::figure::draw_figure;
+use netsplit_picture::layout::Sheet;
 use netsplit_picture::scene::Scene;
 use netsplit_picture::svg;
+use netsplit_picture::svg::with_fragments;
+use netsplit_replay::figures::Figure;
+use netsplit_replay::figures::architecture::blueprint::Blueprint;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::introduction::ResolvedPage;
+use netsplit_scenario::scenario::question::{opening_text, question};
+use netsplit_scenario::scenario::{DIAGRAM, Document, Scenario, controls};
+use netsplit_session::finding::{Finding, FindingOptions};
+use netsplit_session::session::introduction::page_document;
 use serde::{Deserialize, Serialize};
 
 /// The size of `labs/<id>.svg`.
@@ -62,13 +66,13 @@ impl Still {
         let at = Instant::from_secs(clip.still);
         let replay = (figure != DIAGRAM)
             .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
-            .inspect(|replay| netsplit_core::internal::analysis::measure_causes(replay, run));
+            .inspect(|replay| netsplit_analysis::diagnosis::measure_causes(replay, run));
         Ok(Self {
             topology: run.summary.topology.clone(),
             blueprint: Blueprint::of(document, Some(&run.plan)),
             frame: Replay::first_frame(&run.plan, &run.recording, at),
             figure: replay
-                .and_then(|replay| figure_for(&replay, &clip.query(&figure, clip.still, true), at)),
+                .and_then(|replay| replay.figure_for(&clip.query(&figure, clip.still, true), at)),
         })
     }
 
@@ -77,7 +81,7 @@ impl Still {
             return Ok(None);
         };
         let document = page_document(lab, &page)?;
-        let run = experiment::run(&document, DEFAULT_SEED)?;
+        let run = runner::run(&document, DEFAULT_SEED)?;
         let brief =
             FindingOptions { page: Some(0), ..FindingOptions::about(Subject::Written(None)) };
         Ok(Some((page.text, Self::of(&document, &run, &brief)?)))
@@ -97,7 +101,7 @@ impl Snapshot {
         let document = preset.document();
         let describe_error = |issues| format!("{}: {issues}", preset.id);
         let scenario = document.scenario().map_err(describe_error)?;
-        let run = experiment::run(&document, DEFAULT_SEED).map_err(describe_error)?;
+        let run = runner::run(&document, DEFAULT_SEED).map_err(describe_error)?;
         let brief = FindingOptions::about(Subject::Written(None));
         let still = Still::of(&document, &run, &brief).map_err(describe_error)?;
         let introduction = Still::of_first_page(&document).map_err(describe_error)?;
@@ -146,13 +150,11 @@ impl Lab {
     /// Draws a figure, or else the architecture diagram, for the given size.
     fn draw(&self, still: &Still, size: (f64, f64)) -> Scene {
         let sheet = Sheet::fixed(size, &self.positions);
-        let diagram = || {
-            design_diagram(still.topology.clone(), still.blueprint.clone(), Vec::new()).draw(
-                &sheet,
-                &still.frame,
-                &Marks::default(),
-            )
-        };
+        let diagram =
+            || {
+                Diagram::of_design(still.topology.clone(), still.blueprint.clone(), Vec::new())
+                    .draw(&sheet, &still.frame, &Marks::default())
+            };
         still
             .figure
             .as_ref()
@@ -196,6 +198,7 @@ impl Lab {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use netsplit_scenario::runner;
 
     /// Widths of the diagram's card on screens of 1440, 1024 and 390 pixels.
     const CARD_WIDTHS: [f64; 3] = [856.0, 706.0, 364.0];
@@ -203,7 +206,7 @@ mod tests {
     #[test]
     fn pictures_have_their_size_and_show_the_figure_of_the_story() {
         for (id, has_figure) in [("own-architecture", false), ("exactly-once", true)] {
-            let mut lab = Lab::of(&netsplit_core::presets::find(id).unwrap()).unwrap();
+            let mut lab = Lab::of(&netsplit_labs::presets::find(id).unwrap()).unwrap();
             if has_figure {
                 assert!(lab.still.figure.is_some(), "{id}");
             } else {
@@ -220,9 +223,9 @@ mod tests {
     #[test]
     fn no_diagram_of_a_lab_has_to_shrink() {
         let mut too_wide = Vec::new();
-        for preset in netsplit_core::presets::all() {
-            let plan = experiment::plan(&preset.document()).unwrap();
-            let diagram = design_diagram(
+        for preset in netsplit_labs::presets::all() {
+            let plan = runner::plan(&preset.document()).unwrap();
+            let diagram = Diagram::of_design(
                 plan.shape.topology.clone(),
                 Blueprint::of(&preset.document(), Some(&plan)),
                 Vec::new(),

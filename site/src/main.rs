@@ -41,7 +41,8 @@ use std::{env, fs};
 
 use lab::Lab;
 use manual::Manual;
-use netsplit_core::{presets, scenario};
+use netsplit_labs::presets;
+use netsplit_scenario::scenario;
 use preview::SiteUrl;
 
 fn main() -> ExitCode {

@@ -2,11 +2,12 @@
 //!
 //! Each page is Trunk's `index.html`, with the text between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
-use netsplit_core::internal::session::{INTRODUCTION_SUFFIX, SUBJECTS};
-use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
-use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::svg;
 use netsplit_picture::svg::escape_html;
+use netsplit_scenario::scenario::{SourceColumn, SourceRow, SourceTable, Story};
+use netsplit_session::session::curves::INTRODUCTION_SUFFIX;
+use netsplit_session::session::simple_view::SUBJECTS;
+use netsplit_session::session::{WELCOME, introduction_pages};
 
 use crate::lab::Lab;
 use crate::markup::{html_list, navigation_bar};
@@ -194,7 +195,7 @@ fn render_diagram(lab: &Lab) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::presets;
+    use netsplit_labs::presets;
 
     const TEMPLATE: &str = "<html data-state=\"loading\"><head><!-- lab:base --><!-- /lab -->\n\
         <!-- lab:head --><title>own</title><!-- /lab --></head>\n\

@@ -3,11 +3,11 @@
 use std::env;
 use std::path::Path;
 
-use netsplit_core::block::Block;
-use netsplit_core::internal::session::INTRODUCTION_SUFFIX;
-use netsplit_core::params::Issue;
-use netsplit_core::presets::{self, Preset};
-use netsplit_picture::internal::Poster;
+use netsplit_base::params::Issue;
+use netsplit_formats::block::Block;
+use netsplit_labs::presets::{self, Preset};
+use netsplit_picture::poster::Poster;
+use netsplit_session::session::curves::INTRODUCTION_SUFFIX;
 
 use crate::lab::{Lab, NARROW_SIZE, WIDE_SIZE};
 use crate::page::PANE_SIZES;

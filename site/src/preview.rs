@@ -64,7 +64,7 @@ impl SiteUrl {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::presets;
+    use netsplit_labs::presets;
 
     #[test]
     fn the_site_url_makes_addresses_absolute() {

@@ -74,7 +74,7 @@ fn preview_svg(lab: &Lab) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::presets;
+    use netsplit_labs::presets;
 
     #[test]
     fn the_title_and_the_figure_are_rendered() {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::scenario;
 use netsplit_picture::svg::escape_html;
+use netsplit_scenario::scenario;
 use serde_json::Value;
 
 use crate::markup::{PageInfo, titled_page};

@@ -3,17 +3,17 @@
 
 use std::sync::Arc;
 
-use netsplit_core::experiment;
-use netsplit_core::random::Seed;
-use netsplit_core::scenario::Document;
-use netsplit_core::simulation::{Progress, Simulation};
+use netsplit_base::random::Seed;
+use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 
 /// 1000 requests a second to two servers with queues.
 const BUSY_SCENARIO: &str = include_str!("../../core/benches/busy.json");
 
 fn busy_simulation() -> Simulation {
     let document = Document::parse(BUSY_SCENARIO).expect("a scenario");
-    let plan = experiment::plan(&document).expect("it is fine");
+    let plan = runner::plan(&document).expect("it is fine");
     Simulation::new(Arc::new(plan), Seed(1))
 }
 

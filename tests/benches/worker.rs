@@ -8,13 +8,13 @@ use std::hint::black_box;
 use std::sync::Arc;
 
 use kernel::Kernel;
-use netsplit_core::experiment;
-use netsplit_core::plan::Plan;
-use netsplit_core::presets;
-use netsplit_core::random::Seed;
-use netsplit_core::recording::{Level, Recording};
-use netsplit_core::scenario::Document;
-use netsplit_core::simulation::Simulation;
+use netsplit_base::random::Seed;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Level, Recording};
+use netsplit_engine::simulation::Simulation;
+use netsplit_labs::presets;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use wasm_bindgen_test::{Criterion, wasm_bindgen_bench, wasm_bindgen_test_configure};
 
 wasm_bindgen_test_configure!(run_in_dedicated_worker);
@@ -47,7 +47,7 @@ fn engine_labs(criterion: &mut Criterion) {
 fn engine_broker(criterion: &mut Criterion) {
     const EVENTS: u64 = 500_000;
     let document = Document::parse(include_str!("../../core/benches/events.json"));
-    let plan = experiment::plan(&document.expect("a scenario"));
+    let plan = runner::plan(&document.expect("a scenario"));
     let plan = Arc::new(plan.expect("it is fine"));
     criterion.bench_function("broker, 500,000 events", |bencher| {
         bencher.iter(|| {
@@ -58,7 +58,7 @@ fn engine_broker(criterion: &mut Criterion) {
 }
 
 fn engine(criterion: &mut Criterion, name: &str, document: &Document) {
-    let plan = Arc::new(experiment::plan(document).expect("it is fine"));
+    let plan = Arc::new(runner::plan(document).expect("it is fine"));
     let events = record(&plan).events;
     criterion.bench_function(&format!("{name}, {events} events"), |bencher| {
         bencher.iter(|| record(black_box(&plan)));

@@ -2,10 +2,10 @@
 
 use std::sync::LazyLock;
 
-use netsplit_core::config_import::{Import, ImportFormat, ImportOptions, import_with};
-use netsplit_core::input::InputError;
-use netsplit_core::params::{Field, Issues, Path};
-use netsplit_core::scenario::Call;
+use netsplit_base::params::{Field, Issues, Path};
+use netsplit_formats::input::InputError;
+use netsplit_interop::config_import::{Import, ImportFormat, ImportOptions, import_with};
+use netsplit_scenario::scenario::Call;
 
 use crate::choices::Choices;
 use crate::{check_refusal, fuzz, read_corpus, replay_regressions, text_mutation};

@@ -1,8 +1,9 @@
 //! Fuzzes history files: each is checked within a step limit, or refused with a line number.
 
-use netsplit_core::history::{self, History, Keys, ReadOptions};
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::linearizability::{self as checker, FailedCas, Model, Nil, Options};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::history::{self, History, Keys, ReadOptions};
+use netsplit_checker::verdicts::linearizability as checker;
+use netsplit_checker::verdicts::linearizability::{FailedCas, Model, Nil, Options};
 use netsplit_tests::sentence;
 
 use crate::choices::Choices;

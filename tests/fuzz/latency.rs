@@ -2,9 +2,9 @@
 
 use std::sync::LazyLock;
 
-use netsplit_core::input::InputError;
-use netsplit_core::latency_import::{LatencyImport, LatencyOptions, read};
-use netsplit_core::random::Distribution;
+use netsplit_base::random::Distribution;
+use netsplit_formats::input::InputError;
+use netsplit_interop::latency_import::{LatencyImport, LatencyOptions, read};
 
 use crate::choices::Choices;
 use crate::{check_refusal, fuzz, read_corpus, replay_regressions, text_mutation};

@@ -1,8 +1,8 @@
 //! Fuzzes links: any link opens a scenario, and sharing that scenario round-trips.
 
-use netsplit_core::link::{Link, pack};
-use netsplit_core::presets;
-use netsplit_core::scenario::controls;
+use netsplit_labs::link::{Link, pack};
+use netsplit_labs::presets;
+use netsplit_scenario::scenario::controls;
 use netsplit_tests::sentence;
 
 use crate::choices::Choices;

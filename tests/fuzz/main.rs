@@ -21,7 +21,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use choices::Choices;
-use netsplit_core::input::InputError;
+use netsplit_formats::input::InputError;
 
 /// How long `cargo xtask test` fuzzes each target. `cargo xtask fuzz` overrides it through bolero's environment variable.
 const DEFAULT_DURATION: Duration = Duration::from_secs(1);

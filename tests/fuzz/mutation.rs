@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use netsplit_core::presets;
+use netsplit_labs::presets;
 use serde_json::{Map, Value, json};
 
 use crate::choices::Choices;

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use netsplit_core::experiment;
-use netsplit_core::input::{self, decode};
-use netsplit_core::params::Issues;
-use netsplit_core::plan::Plan;
-use netsplit_core::random::Seed;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{Scenario, controls};
-use netsplit_core::simulation::Simulation;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::time::Instant;
+use netsplit_base::params::Issues;
+use netsplit_base::random::Seed;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::simulation::Simulation;
+use netsplit_formats::input::{self, decode};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{Scenario, controls};
 use netsplit_tests::sentence;
 use serde_json::Value;
 
@@ -86,7 +86,7 @@ fn check_decoding(text: &str) {
 fn parse_and_plan(text: &str) -> Result<(Arc<Scenario>, Plan), Issues> {
     let document = input::scenario(text)?;
     let scenario = document.scenario()?;
-    let plan = netsplit_core::planner::plan(&scenario, &experiment::catalogue())?;
+    let plan = netsplit_scenario::planner::plan(&scenario, &runner::catalogue())?;
     controls(&document, &document);
     Ok((scenario, plan))
 }
@@ -106,7 +106,7 @@ fn run_and_check(scenario: &Scenario, plan: Plan) {
     let plan = Arc::new(plan);
     let simulation = Simulation::new(Arc::clone(&plan), Seed(1));
     let recording = Arc::new(simulation.with_budget(MAX_EVENTS).run());
-    let summary = experiment::evaluate_recording(&plan, &recording);
+    let summary = runner::evaluate_recording(&plan, &recording);
     for verdict in &summary.verdicts {
         let is_invariant = ["conservation", "littles-law"].contains(&verdict.id.as_str());
         // These verdicts are inconclusive only in a run that is truncated or has no requests.

@@ -2,8 +2,8 @@
 
 use std::sync::LazyLock;
 
-use netsplit_core::params::Issues;
-use netsplit_core::system_import::{Importer, Model};
+use netsplit_base::params::Issues;
+use netsplit_interop::system_import::{Importer, Model};
 
 use crate::choices::Choices;
 use crate::{fuzz, read_corpus, text_mutation};

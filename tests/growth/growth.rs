@@ -13,8 +13,8 @@
 
 use std::env;
 
-use netsplit_core::internal::analysis::Diagnosis;
-use netsplit_core::scenario::Document;
+use netsplit_analysis::diagnosis::answer::Diagnosis;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::{counted, labs};
 use serde_json::{Value, json};
 

@@ -19,7 +19,7 @@ mod sourcing;
 mod stores;
 mod transactions;
 
-use netsplit_core::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Map, Value, json};
 
 use crate::dice::Dice;

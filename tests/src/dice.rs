@@ -1,6 +1,6 @@
 //! A seeded random number generator for tests, which gives the same values natively and in the browser.
 
-use netsplit_core::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
+use netsplit_base::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
 
 /// A deterministic random number generator.
 #[derive(Clone, Debug)]

@@ -1,7 +1,8 @@
 //! Every kind of fault and live setting that a user can inject in the playground.
 
-use netsplit_core::params::Kind;
-use netsplit_core::scenario::{ControlState, Document, Scenario, Widget, apply, parameters};
+use netsplit_base::params::Kind;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::{ControlState, Document, Scenario, Widget, parameters};
 use serde_json::{Value, json};
 
 /// A fault or setting change injected during a run.

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use netsplit_core::experiment::{self, Run};
-use netsplit_core::params::Issues;
-use netsplit_core::plan::Plan;
-use netsplit_core::random::Seed;
-use netsplit_core::recording::Recording;
-use netsplit_core::scenario::Document;
-use netsplit_core::simulation::Simulation;
-use netsplit_core::summary::{CheckOutcome, Summary};
+use netsplit_base::params::Issues;
+use netsplit_base::random::Seed;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::simulation::Simulation;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 /// The plan of a document.
@@ -17,7 +17,7 @@ use serde_json::Value;
 /// # Errors
 /// Every validation error in the scenario.
 pub fn plan(document: &Document) -> Result<Arc<Plan>, Issues> {
-    Ok(Arc::new(experiment::plan(document)?))
+    Ok(Arc::new(runner::plan(document)?))
 }
 
 /// Creates a simulation that has not started yet.
@@ -42,7 +42,7 @@ pub fn record(document: &Document, seed: u32) -> Recording {
 /// # Panics
 /// If the document is refused.
 pub fn run(document: &Document, seed: u32) -> Run {
-    experiment::run(document, seed)
+    runner::run(document, seed)
         .unwrap_or_else(|issues| panic!("refused: {issues}\n{}", document.pretty()))
 }
 

@@ -1,6 +1,6 @@
 //! Checks that error messages are fit for display.
 
-use netsplit_core::params::Issue;
+use netsplit_base::params::Issue;
 
 /// Checks that an issue is one sentence that can be displayed as it is.
 ///

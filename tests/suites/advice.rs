@@ -6,9 +6,9 @@ mod planted;
 mod steps;
 mod stress;
 
-use netsplit_core::guidance::{Job, Simulator};
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::Summary;
+use netsplit_analysis::guidance::{Job, Simulator};
+use netsplit_base::summary::Summary;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 const SEEDS: u32 = 4;

@@ -8,10 +8,10 @@
 
 use std::fs;
 
-use netsplit_core::experiment;
-use netsplit_core::internal::analysis::Profiler;
-use netsplit_core::internal::scenario::cause::Harm;
-use netsplit_core::summary::{CheckOutcome, Summary};
+use netsplit_analysis::diagnosis::Profiler;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_scenario::cause::Harm;
+use netsplit_scenario::runner;
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -38,7 +38,7 @@ fn exceeded_bounds(case: &Value, summary: &Summary) -> Vec<(String, String)> {
     bounds.filter_map(check_bound).collect()
 }
 
-fn has_cause(run: &experiment::Run, mechanism: &Value) -> bool {
+fn has_cause(run: &runner::Run, mechanism: &Value) -> bool {
     let profile = Profiler::new(&run.plan, &run.recording, run.summary.clone(), 1).finish();
     let mut parts = Harm::ALL.iter().flat_map(|harm| profile.parts(*harm));
     parts.any(|part| serde_json::to_value(part.cause.mechanism).is_ok_and(|id| id == *mechanism))
@@ -57,7 +57,7 @@ fn find_mismatch(case: &Value) -> Option<String> {
     scenario["title"] = case["name"].clone();
     let own_objectives = case["scenario"]["objectives"].as_array().into_iter().flatten();
     scenario["objectives"] = own_objectives.chain(&objectives).cloned().collect();
-    match (experiment::run(&labs::document(scenario), 1), expected_error) {
+    match (runner::run(&labs::document(scenario), 1), expected_error) {
         (Ok(_), Some(_)) => Some("it was accepted".to_owned()),
         (Ok(run), None) => {
             let mut failures = labs::broken(&run);

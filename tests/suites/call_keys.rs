@@ -2,10 +2,10 @@
 
 #![expect(clippy::unwrap_used, reason = "a helper fails its test")]
 
-use netsplit_core::config_export::{Format, export_selected};
-use netsplit_core::config_import::{ImportOptions, detect, import_with};
-use netsplit_core::params::{Field, Kind, Param};
-use netsplit_core::scenario::{self, Document, Limit};
+use netsplit_base::params::{Field, Kind, Param};
+use netsplit_interop::config_export::{Format, export_selected};
+use netsplit_interop::config_import::{ImportOptions, detect, import_with};
+use netsplit_scenario::scenario::{self, Document, Limit};
 use serde_json::{Value, json};
 
 const CALL_PREFIX: &str = "calls.web->shop.";

@@ -2,14 +2,16 @@
 //!
 //! `challenges.json` lists solutions, and designs that are allowed but fail. Without `--full`, only the first entry of each list is graded.
 
-use netsplit_core::editor::{self, Edit};
-use netsplit_core::experiment::challenge::{Grade, grade};
-use netsplit_core::internal::session::SUBJECTS;
-use netsplit_core::link::Link;
-use netsplit_core::params::Issues;
-use netsplit_core::presets::{self, learning_paths};
-use netsplit_core::scenario::{self, Document, Locks};
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::experiment::challenge::{Grade, grade};
+use netsplit_base::params::Issues;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets::{self, learning_paths};
+use netsplit_scenario::challenge::Locks;
+use netsplit_scenario::editing;
+use netsplit_scenario::scenario::{self, Document};
+use netsplit_session::editor::{self, Edit};
+use netsplit_session::session::simple_view::SUBJECTS;
 use serde_json::{Value, json};
 
 fn grade_solution(challenge: &Document, solution: &Document) -> Result<Grade, Issues> {
@@ -25,7 +27,7 @@ fn passed_with_warning(grade: &Grade) -> bool {
 fn apply_step(document: &Document, step: &str) -> Result<Document, Issues> {
     if let Some((name, value)) = step.split_once('=') {
         let mut changed = document.clone();
-        scenario::apply(&mut changed, name, value)?;
+        editing::apply(&mut changed, name, value)?;
         return Ok(changed);
     }
     let edit = match step.split(' ').collect::<Vec<_>>()[..] {
@@ -229,7 +231,7 @@ fn example_challenge() -> Document {
         .expect("the challenge and its solution are valid")
         .split("```")
         .next();
-    netsplit_core::input::scenario(yaml.expect("the challenge and its solution are valid"))
+    netsplit_formats::input::scenario(yaml.expect("the challenge and its solution are valid"))
         .expect("the challenge and its solution are valid")
 }
 
@@ -336,7 +338,7 @@ fn fields_offer_only_the_values_that_the_rules_allow() {
             if let scenario::Widget::Slider { kind, min, max, .. } = control.editor {
                 for bound in [min, max] {
                     let mut solution = original.clone();
-                    scenario::apply(&mut solution, &control.name, &kind.print(bound)).unwrap();
+                    editing::apply(&mut solution, &control.name, &kind.print(bound)).unwrap();
                     let result = original.check_solution(&solution);
                     assert!(result.is_ok(), "{} {}: {result:?}", challenge.id, control.name);
                 }

@@ -3,10 +3,10 @@
 //! By default, each claim is tested on its first few seeds; `NETSPLIT_SEEDS=100` tests all its seeds. `NETSPLIT_LAB=quorum` tests only the claims of
 //! that lab.
 
-use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
-use netsplit_core::presets::{self, Preset};
-use netsplit_core::scenario::Claim;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_labs::presets::{self, Preset};
+use netsplit_scenario::scenario::Claim;
 use rayon::prelude::*;
 
 /// The number of seeds per claim, unless `NETSPLIT_SEEDS` overrides it.

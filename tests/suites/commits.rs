@@ -2,7 +2,7 @@
 //!
 //! Every fault is temporary, so each transfer must commit or abort atomically. `NETSPLIT_SEEDS=100` tries more seeds.
 
-use netsplit_core::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};

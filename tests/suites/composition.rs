@@ -12,9 +12,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::{env, fs};
 
-use netsplit_core::params::Issues;
-use netsplit_core::summary::Summary;
-use netsplit_core::{experiment, scenario};
+use netsplit_base::params::Issues;
+use netsplit_base::summary::Summary;
+use netsplit_scenario::{runner, scenario};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -56,7 +56,7 @@ fn entries(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
 }
 
 fn run(scenario: &Value) -> Result<Summary, Issues> {
-    Ok(experiment::run(&labs::document(scenario.clone()), 1)?.summary)
+    Ok(runner::run(&labs::document(scenario.clone()), 1)?.summary)
 }
 
 /// Formats the results common to all runs for comparison. Metrics that a setting adds are omitted, because they do not prove an effect.
@@ -164,7 +164,7 @@ impl CombinationMatrix {
         };
         let baseline =
             run(&baseline).unwrap_or_else(|issues| panic!("{kind} without {path}: {issues}"));
-        let display_path = netsplit_core::internal::scenario::standard_path(&path);
+        let display_path = netsplit_scenario::scenario::standard_path(&path);
         let notice = with_setting.notices.iter().find(|notice| notice.starts_with(&display_path));
         let notice = notice.and_then(|notice| notice.split_once(": "));
         if common_results(&with_setting) == common_results(&baseline) {

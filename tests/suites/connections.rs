@@ -1,6 +1,6 @@
 //! A pooled connection closes when either end crashes, provided that the other end can detect it.
 
-use netsplit_core::vocabulary::Observed;
+use netsplit_engine::vocabulary::Observed;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 

@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use netsplit_core::events::EventChange;
-use netsplit_core::experiment;
-use netsplit_core::plan::Plan;
-use netsplit_core::recording::Recording;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::simulation::{Progress, Simulation};
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::vocabulary::Observed;
-use netsplit_core::vocabulary::Status;
+use netsplit_base::status::Status;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::events::EventChange;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
 use serde_json::Value;
@@ -47,7 +47,7 @@ fn requests_are_conserved_in_random_architectures(sample: Sample) {
         let plan = labs::plan(&document)
             .unwrap_or_else(|issues| panic!("{seed}: {issues}\n{}", document.pretty()));
         let recording = record_in_slices(&document, u32::MAX);
-        let verdicts = experiment::evaluate_recording(&plan, &recording).verdicts;
+        let verdicts = runner::evaluate_recording(&plan, &recording).verdicts;
         // Three-phase commit assumes that a silent process has crashed, which these faults violate.
         let may_violate_atomicity = document.text().contains("\"three-phase\"");
         // Check only the verdicts that hold for every system. Linearizability, for example, depends on the stores and the network.

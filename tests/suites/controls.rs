@@ -1,9 +1,10 @@
 //! Tests that controls affect the results, display their current value, and survive a round trip through a link.
 
-use netsplit_core::link::Link;
-use netsplit_core::node_kinds;
-use netsplit_core::presets::{self, Preset};
-use netsplit_core::scenario::{ControlState, Document, Widget, apply, controls, parameters};
+use netsplit_labs::link::Link;
+use netsplit_labs::presets::{self, Preset};
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::node_kinds;
+use netsplit_scenario::scenario::{ControlState, Document, Widget, controls, parameters};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::intervention::{places, slider};
 use netsplit_tests::labs;
@@ -212,7 +213,7 @@ fn none_does_not_fall_back_to_a_default() {
     let document = Link::open("lab=caching&ttl=none", "").document;
     let states = controls(&document, &document);
     assert!(states.iter().any(|control| control.name == "ttl" && control.text == "none"));
-    let scenario_json = netsplit_core::params::Field::write(&*document.scenario().unwrap());
+    let scenario_json = netsplit_base::params::Field::write(&*document.scenario().unwrap());
     assert_eq!(scenario_json["nodes"]["cache"].get("ttl"), Some(&serde_json::Value::Null));
 }
 
@@ -221,7 +222,7 @@ fn every_lab_runs_without_its_faults() {
     for preset in presets::all() {
         let lab = preset.document();
         let document = with_setting(&lab, "faults", "[]");
-        netsplit_core::experiment::plan(&document)
+        netsplit_scenario::runner::plan(&document)
             .unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
     }
 }
@@ -245,7 +246,7 @@ fn a_control_whose_target_is_gone_is_hidden_and_cannot_be_set() {
             controls(document, &original).into_iter().find(|state| state.name == name)
         };
         let mut document = with_setting(&original, path, value);
-        netsplit_core::experiment::plan(&document)
+        netsplit_scenario::runner::plan(&document)
             .unwrap_or_else(|issues| panic!("{lab}: {issues}"));
         assert_eq!(state(&document), None, "{lab}");
         let refusal = apply(&mut document, name, &state(&original).unwrap().text).unwrap_err();
@@ -267,6 +268,6 @@ fn a_mistyped_target_of_a_control_is_an_error() {
         document
             .set("controls", serde_json::json!([{ "name": "own", "label": "Own", "path": path }]))
             .unwrap();
-        assert_eq!(netsplit_core::experiment::plan(&document).is_ok(), is_valid, "{path}");
+        assert_eq!(netsplit_scenario::runner::plan(&document).is_ok(), is_valid, "{path}");
     }
 }

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::evaluation::{metrics, verdicts};
-use netsplit_core::internal::scenario::cause::Harm;
-use netsplit_core::internal::scenario::settings::{Role, Setting};
-use netsplit_core::internal::scenario::{Declaration, ResultKind};
-use netsplit_core::unit::Unit;
+use netsplit_base::unit::Unit;
+use netsplit_scenario::cause::Harm;
+use netsplit_scenario::evaluation::{metrics, verdicts};
+use netsplit_scenario::results::{Declaration, ResultKind};
+use netsplit_scenario::scenario::settings::{Role, Setting};
 
 #[test]
 fn every_result_is_declared_once() {
@@ -54,7 +54,7 @@ fn correctness_excludes_speed_and_availability() {
 
 /// The path of every key, with `*` for a name or an index.
 fn declared_keys() -> BTreeSet<String> {
-    let schema = netsplit_core::scenario::annotated_schema();
+    let schema = netsplit_scenario::scenario::annotated_schema();
     crate::terms::all_keys(&schema).into_iter().map(|(path, _)| path).collect()
 }
 

@@ -3,7 +3,7 @@
 //! A shop publishes orders to the payment consumer group, which publishes one event per order to shipping. On even seeds, the broker has three
 //! replicas. A `Kept` guarantee must hold on every seed (`NETSPLIT_SEEDS=100` runs more), and a `Broken` one must fail on some seed.
 
-use netsplit_core::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};

@@ -2,11 +2,12 @@
 
 use std::cell::Cell;
 
-use netsplit_core::experiment::{self, Run};
-use netsplit_core::guidance::Job;
-use netsplit_core::internal::analysis::{Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET};
-use netsplit_core::scenario::{Document, change};
-use netsplit_core::summary::{CheckOutcome, Summary};
+use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET};
+use netsplit_analysis::guidance::Job;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_scenario::editing::change;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::architecture::light::LightDesign;
 use netsplit_tests::labs;
@@ -86,7 +87,7 @@ fn assert_fix_passes(document: &Document, slo: &str, set: &[String]) {
     }
     for seed in 1..=3 {
         let [before, after] =
-            [document, &fixed].map(|design| experiment::summarise(design, seed).expect("it runs"));
+            [document, &fixed].map(|design| runner::summarise(design, seed).expect("it runs"));
         for check in failed_checks(&after) {
             assert!(check != slo && failed_checks(&before).contains(&check), "{set:?}: {check}");
         }
@@ -123,7 +124,7 @@ property_test!(every_fix_passes_when_applied_and_breaks_nothing);
 
 #[test]
 fn a_healthy_run_and_a_cancelled_search_cost_no_rerun() {
-    let mut document = netsplit_core::presets::first().document();
+    let mut document = netsplit_labs::presets::first().document();
     let no_jobs = |jobs: &[Job]| {
         assert!(jobs.is_empty());
         Vec::new()

@@ -4,7 +4,7 @@
 //! `UPDATE_DIGESTS=1 cargo test --package netsplit-tests digests`. If a released digest changes, the `compatibility` suite fails until `ENGINE` is
 //! higher than the released version.
 
-use netsplit_core::presets::{self, Preset};
+use netsplit_labs::presets::{self, Preset};
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
 #[cfg(target_arch = "wasm32")]

@@ -1,10 +1,10 @@
 //! The strength of evidence behind a pass: confidence bounds, warnings, sampled runs and the cost of an incident.
 
-use netsplit_core::experiment;
-use netsplit_core::internal::analysis::default_caveats;
-use netsplit_core::internal::base::CaveatCode;
-use netsplit_core::internal::scenario::tested::confidence;
-use netsplit_core::summary::{CheckOutcome, Summary};
+use netsplit_analysis::diagnosis::answer::default_caveats;
+use netsplit_base::caveat::CaveatCode;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_scenario::evaluation::confidence;
+use netsplit_scenario::runner;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -27,7 +27,7 @@ fn service_scenario(steps: &Value, slo: &str) -> Value {
 }
 
 fn run_summary(scenario: &Value, seed: u32) -> Summary {
-    experiment::summarise(&labs::document(scenario.clone()), seed).expect("a valid scenario")
+    runner::summarise(&labs::document(scenario.clone()), seed).expect("a valid scenario")
 }
 
 fn metric_value(summary: &Summary, id: &str) -> f64 {
@@ -149,7 +149,7 @@ fn a_sampled_run_counts_every_request() {
         json!([{ "want": "availability >= 99.99%" }, { "want": "conservation" }]);
     let document = labs::document(scenario);
     let [full, sampled] = [None, Some(1000)].map(|sample| {
-        let run = experiment::run_sampled(&document, 1, sample);
+        let run = runner::run_sampled(&document, 1, sample);
         run.expect("a valid scenario").summary
     });
     for id in
@@ -273,7 +273,7 @@ fn design_with_defaults(seed: u32) -> Value {
 
 fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sample) {
     let caveat_for_seed = |seed| {
-        let run = experiment::run(&labs::document(design_with_defaults(seed)), seed)
+        let run = runner::run(&labs::document(design_with_defaults(seed)), seed)
             .expect("a valid scenario");
         let defaults = default_caveats(&run, seed);
         let mut caveats = run.summary.caveats.into_iter().chain(defaults);

@@ -11,7 +11,7 @@ mod search;
 mod statements;
 mod why;
 
-use netsplit_core::scenario::{Document, Step};
+use netsplit_scenario::scenario::{Document, Step};
 use serde_json::{Value, json};
 
 fn document(scenario: &Value) -> Document {
@@ -91,7 +91,7 @@ fn one_design_per_step() -> Vec<(&'static str, Value)> {
 
 /// Names the kind of a step. The match is exhaustive, so a new kind fails to compile here as a reminder to add a design above.
 fn step_name(step: &Value) -> &'static str {
-    use netsplit_core::params::{Field, Issues, Path};
+    use netsplit_base::params::{Field, Issues, Path};
     match Step::read(step, &Path::root(), &mut Issues::default()).expect("the test sets it up") {
         Step::Work(_)
         | Step::Wait(_)

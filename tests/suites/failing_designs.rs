@@ -17,11 +17,11 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::{env, fs};
 
-use netsplit_core::evaluation;
-use netsplit_core::input::scenario_json;
-use netsplit_core::observer::EvaluationContext;
-use netsplit_core::scenario::strict_json;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_formats::input::scenario_json;
+use netsplit_scenario::evaluation;
+use netsplit_scenario::scenario::strict_json;
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Map, Value};

@@ -1,9 +1,10 @@
 //! A fault without effect is never shown as active or logged.
 
-use netsplit_core::presets;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{Document, apply};
-use netsplit_core::time::Instant;
+use netsplit_base::time::Instant;
+use netsplit_labs::presets;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -116,7 +117,7 @@ fn a_rollout_has_the_name_of_its_strategy_and_ends_when_it_is_complete() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_clock_set_back_at_the_end_changes_no_request() {
-    for lab in netsplit_core::presets::all() {
+    for lab in netsplit_labs::presets::all() {
         let requests_with_offset = |offset: &str| {
             let mut document = lab.document();
             let scenario = document.scenario().expect("a lab is valid");

@@ -16,15 +16,15 @@ mod system;
 mod texts;
 mod whole_design;
 
-use netsplit_core::figures::{DIAGRAM, Figure};
-use netsplit_core::presets;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{Document, Story};
-use netsplit_core::summary::Summary;
-use netsplit_core::time::Instant;
+use netsplit_base::summary::Summary;
+use netsplit_base::time::Instant;
+use netsplit_labs::presets;
 use netsplit_picture::figure;
 use netsplit_picture::geometry::Rect;
 use netsplit_picture::scene::{Anchor, Element, Shape};
+use netsplit_replay::figures::Figure;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::{DIAGRAM, Document, Story};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 
@@ -127,7 +127,7 @@ fn target_problems(document: &Document, shown: &Figure) -> Vec<String> {
             document.intervene(serde_json::json!({ "fault": "cut", "at": "0s", "from": endpoints[0], "to": endpoints.get(1) }));
         }
     }
-    match netsplit_core::experiment::plan(&document) {
+    match netsplit_scenario::runner::plan(&document) {
         Err(issues) => vec![issues.to_string()],
         Ok(_) if has_process => Vec::new(),
         Ok(_) => vec!["no process to act on".to_owned()],

@@ -11,7 +11,7 @@ mod stores;
 
 use std::collections::BTreeMap;
 
-use netsplit_core::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 

@@ -3,14 +3,14 @@
 //! For every preset, the tests intervene at several times (cursors) in the run. The recording before the cursor must be bit-identical with and without
 //! the intervention.
 
-use netsplit_core::presets::{self, Preset};
-use netsplit_core::random::Seed;
-use netsplit_core::recording::{Entry, Recording, TraceEvent};
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::Summary;
-use netsplit_core::time::Instant;
-use netsplit_core::vocabulary::Status;
+use netsplit_base::random::Seed;
+use netsplit_base::status::Status;
+use netsplit_base::summary::Summary;
+use netsplit_base::time::Instant;
+use netsplit_engine::recording::{Entry, Recording, TraceEvent};
+use netsplit_labs::presets::{self, Preset};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::intervention::{Intervention, faults, live, set};

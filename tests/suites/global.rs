@@ -1,10 +1,11 @@
 //! The `global` settings reach every link, every service and store, and every workload.
 
-use netsplit_core::experiment;
-use netsplit_core::link::Link;
-use netsplit_core::presets;
-use netsplit_core::scenario::{Document, Widget, apply, standard_controls};
-use netsplit_core::summary::Summary;
+use netsplit_base::summary::Summary;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{Document, Widget, standard_controls};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -137,8 +138,7 @@ fn load_that_cannot_apply_is_refused_or_reported() {
         |users: u32| ("workload.users", json!({ "loop": "closed", "to": "app", "users": users }));
     let load_change =
         ("faults", json!([{ "fault": "set", "at": "1s", "path": "global.load", "value": 2 }]));
-    let error_message =
-        |document| experiment::plan(&document).expect_err("it is refused").to_string();
+    let error_message = |document| runner::plan(&document).expect_err("it is refused").to_string();
     assert!(
         error_message(chain_scenario(&[closed_loop(10), load_change]))
             .contains("cannot change during a run")
@@ -147,9 +147,8 @@ fn load_that_cannot_apply_is_refused_or_reported() {
         error_message(with_setting(chain_scenario(&[closed_loop(1000)]), "global.load", "101"))
             .contains("found 101000")
     );
-    let plan =
-        experiment::plan(&with_setting(chain_scenario(&[closed_loop(1)]), "global.load", "1.2"))
-            .expect("it runs");
+    let plan = runner::plan(&with_setting(chain_scenario(&[closed_loop(1)]), "global.load", "1.2"))
+        .expect("it runs");
     assert_eq!(plan.notices[0].path, "global.load");
 }
 

@@ -1,10 +1,10 @@
 //! The history checker's page: its examples give the advertised results, and it offers every model.
 
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::checker::{CheckOptions, CheckedHistory, Checker, parse_and_check};
-use netsplit_core::verdicts::guarantees::GUARANTEES;
-use netsplit_core::verdicts::isolation::IsolationLevel;
-use netsplit_core::verdicts::workloads::WORKLOADS;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::verdicts::checker::{CheckOptions, CheckedHistory, Checker, parse_and_check};
+use netsplit_checker::verdicts::guarantees::GUARANTEES;
+use netsplit_checker::verdicts::isolation::IsolationLevel;
+use netsplit_checker::verdicts::workloads::WORKLOADS;
 
 const CHECKER_PAGE: &str = include_str!("../../static/check/index.html");
 

@@ -5,10 +5,10 @@ mod links;
 mod refused;
 mod watchdog;
 
-use netsplit_core::experiment;
-use netsplit_core::params::Issues;
-use netsplit_core::plan::Plan;
-use netsplit_core::scenario::Document;
+use netsplit_base::params::Issues;
+use netsplit_engine::plan::Plan;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use netsplit_tests::sentence::check as check_sentence;
 use serde_json::{Value, json};
@@ -42,5 +42,5 @@ fn scenario_with(changes: &[(&str, Value)]) -> Document {
 
 /// Parses, validates and plans a scenario.
 fn parse_and_plan(text: &str) -> Result<Plan, Issues> {
-    experiment::plan(&Document::parse(text)?)
+    runner::plan(&Document::parse(text)?)
 }

@@ -1,8 +1,8 @@
 //! Old links still open the same scenarios after names have changed.
 
-use netsplit_core::experiment;
-use netsplit_core::link::Link;
-use netsplit_core::scenario::apply;
+use netsplit_labs::link::Link;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner;
 use serde_json::{Value, json};
 
 fn open_link(address: &str) -> Link {
@@ -30,7 +30,7 @@ fn links_that_address_faults_by_index_still_open() {
         let address = row["link"].as_str().expect("a link");
         let link = open_link(address);
         assert_eq!(faults_without_names(&link), row["faults"], "{address}");
-        experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{address}: {issues}"));
+        runner::plan(&link.document).unwrap_or_else(|issues| panic!("{address}: {issues}"));
         let reopened = open_link(&link.address());
         assert_eq!(reopened.document.scenario(), link.document.scenario());
     }
@@ -54,6 +54,6 @@ fn a_fault_changes_kind_by_name_or_by_index() {
         let mut link = open_link("?lab=start");
         apply(&mut link.document, &format!("{fault}.fault"), "pause").expect("it may");
         assert_eq!(link.document.get("faults.crash.scope"), None, "{fault}");
-        experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{fault}: {issues}"));
+        runner::plan(&link.document).unwrap_or_else(|issues| panic!("{fault}: {issues}"));
     }
 }

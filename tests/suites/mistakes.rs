@@ -1,7 +1,7 @@
 //! Each mistake in event or transaction settings gives an error or a notice at its path.
 
-use netsplit_core::experiment;
-use netsplit_core::scenario::Document;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -38,7 +38,7 @@ fn valid_scenario() -> Document {
 
 /// The errors or notices of a scenario, each prefixed with its path.
 fn diagnostics(document: &Document) -> Vec<String> {
-    match experiment::plan(document) {
+    match runner::plan(document) {
         Ok(plan) => plan.notices.iter().map(ToString::to_string).collect(),
         Err(issues) => issues.0.iter().map(ToString::to_string).collect(),
     }

@@ -6,13 +6,13 @@ mod metrics;
 mod properties;
 mod zones;
 
-use netsplit_core::experiment;
-use netsplit_core::summary::Summary;
+use netsplit_base::summary::Summary;
+use netsplit_scenario::runner;
 use netsplit_tests::labs;
 use serde_json::Value;
 
 fn summarise(scenario: &Value, seed: u32) -> Summary {
-    experiment::summarise(&labs::document(scenario.clone()), seed)
+    runner::summarise(&labs::document(scenario.clone()), seed)
         .unwrap_or_else(|issues| panic!("refused: {issues}\n{scenario}"))
 }
 

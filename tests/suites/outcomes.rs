@@ -2,14 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::experiment::evaluate_recording;
-use netsplit_core::experiment::seeds::{self, Design, Estimate};
-use netsplit_core::experiment::sweep::Threshold;
-use netsplit_core::run_export::Format;
-use netsplit_core::scenario::{self, Document, RunLimits, changed};
-use netsplit_core::summary::{CheckOutcome, Summary};
-use netsplit_core::verdicts::checker::{self, CheckOptions};
-use netsplit_core::{evaluation, presets};
+use netsplit_analysis::experiment::seeds::{self, Design, Estimate};
+use netsplit_analysis::experiment::sweep::Threshold;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_checker::verdicts::checker::{self, CheckOptions};
+use netsplit_engine::plan::RunLimits;
+use netsplit_formats::run_export::Format;
+use netsplit_labs::presets;
+use netsplit_scenario::editing::{self, changed};
+use netsplit_scenario::evaluation;
+use netsplit_scenario::runner::evaluate_recording;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -95,7 +98,7 @@ fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
     }
     // No claim makes `one-leader` pass, so it needs its own setting.
     let mut long_timeout = presets::named("failure-detection").expect("a lab").document();
-    scenario::apply(&mut long_timeout, "grace", "5s").expect("a control");
+    editing::apply(&mut long_timeout, "grace", "5s").expect("a control");
     let (passed, problems) = audit_verdicts("failure-detection", &long_timeout);
     covered_ids.extend(passed);
     wrong_results.extend(problems);

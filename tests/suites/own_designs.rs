@@ -1,9 +1,10 @@
 //! A built-in lab stays a lab under the changes that it offers. Anything else is the user's design.
 
-use netsplit_core::internal::scenario::{inherit_lab, is_lab};
-use netsplit_core::link::Link;
-use netsplit_core::presets;
-use netsplit_core::scenario::{Document, Widget, apply, changed, controls};
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_scenario::editing::{apply, changed};
+use netsplit_scenario::scenario::built_in::{inherit_lab, is_lab};
+use netsplit_scenario::scenario::{Document, Widget, controls};
 use serde_json::json;
 
 fn stays_a_lab(lab: &Document, mut document: Document) -> bool {

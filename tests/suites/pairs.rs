@@ -1,7 +1,7 @@
 //! Cross-shard transactions stay atomic during resharding and faults. `NETSPLIT_SEEDS=100` tries more seeds.
 
-use netsplit_core::experiment::{self, Run};
-use netsplit_core::summary::{CheckOutcome, Verdict};
+use netsplit_base::summary::{CheckOutcome, Verdict};
+use netsplit_scenario::runner::{self, Run};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -135,7 +135,7 @@ fn unsupported_cross_shard_transactions_are_refused() {
     ] {
         let mut document = labs::document(resharding_scenario(&json!({ "mode": "single" })));
         document.set(path, value).expect("the path is there");
-        let error = experiment::plan(&document).expect_err(expected_text).to_string();
+        let error = runner::plan(&document).expect_err(expected_text).to_string();
         assert!(error.contains(expected_text), "{error}");
     }
 }

@@ -2,16 +2,21 @@
 
 #![expect(clippy::unwrap_used, reason = "a helper fails its test")]
 
-use netsplit_core::block::Block;
-use netsplit_core::figures::{self, DIAGRAM};
-use netsplit_core::internal::session::{Venue, is_slider};
-use netsplit_core::link::Link;
-use netsplit_core::scenario::Document;
-use netsplit_core::{experiment, presets};
+use netsplit_formats::block::Block;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
 use netsplit_picture::export::Renderer;
-use netsplit_picture::internal::{Framing, Poster, Stage, run_link};
+use netsplit_picture::poster::Poster;
 use netsplit_picture::scene::{Element, Scene};
+use netsplit_picture::stage::Stage;
+use netsplit_picture::stage::panel::run_link;
+use netsplit_picture::stage::picture::Framing;
 use netsplit_picture::svg;
+use netsplit_replay::figures;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{DIAGRAM, Document};
+use netsplit_session::screen::lesson::Venue;
+use netsplit_session::session::simple_view::is_slider;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -192,7 +197,7 @@ fn with_secret_keys(lab: &Document) -> Document {
         let mut candidate = design.clone();
         candidate["nodes"][key]["label"] = format!("Part {number}").into();
         rename_node(&mut candidate, "", key);
-        if Document::from_value(candidate.clone()).is_ok_and(|it| experiment::plan(&it).is_ok()) {
+        if Document::from_value(candidate.clone()).is_ok_and(|it| runner::plan(&it).is_ok()) {
             design = candidate;
         }
     }

@@ -3,12 +3,13 @@
 //! Most verdicts are broken by a design mistake in the `failing_designs` suite. No setting can break the rest, such as Raft's
 //! election safety, so this suite plants a bug in the recording of a passing run.
 
-use netsplit_core::observer::EvaluationContext;
-use netsplit_core::recording::Recording;
-use netsplit_core::scenario::{self, Document};
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::vocabulary::{Observed, Verb};
-use netsplit_core::{evaluation, presets};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{Observed, Verb};
+use netsplit_labs::presets;
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::{editing, evaluation};
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -101,7 +102,7 @@ fn a_planted_bug_fails_its_verdict() {
     for (verdict, lab, model, plant) in BUGS {
         let mut document = lab_with_slo(lab, verdict);
         if let Some(model) = model {
-            scenario::apply(&mut document, "model", model).expect("a control");
+            editing::apply(&mut document, "model", model).expect("a control");
         }
         let mut recording = labs::record(&document, 1);
         let before = check_verdict(&document, &recording, verdict);

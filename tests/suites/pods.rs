@@ -1,6 +1,6 @@
 //! Tests that the Kubernetes importer accounts for the defaults, labels and metrics that a cluster adds to manifests.
 
-use netsplit_core::system_import::Importer;
+use netsplit_interop::system_import::Importer;
 use serde_json::{Value, json};
 
 fn resource(kind: &str, name: &str, spec: &Value) -> Value {

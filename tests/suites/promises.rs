@@ -3,12 +3,12 @@
 //! A guarantee must hold on every seed, and a `Broken` cell must fail on some seed. `NETSPLIT_SEEDS=100` tries more seeds, and
 //! `NETSPLIT_MODE=quorum` selects one mode. A new store mode needs an entry in `MODES` and a column in `GUARANTEE_TABLE`.
 
-use netsplit_core::experiment::Run;
-use netsplit_core::history;
-use netsplit_core::run_export::Format;
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::{CheckOutcome, Verdict};
-use netsplit_core::verdicts::linearizability::{self, Options};
+use netsplit_base::summary::{CheckOutcome, Verdict};
+use netsplit_checker::history;
+use netsplit_checker::verdicts::linearizability::{self, Options};
+use netsplit_formats::run_export::Format;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};

@@ -1,8 +1,9 @@
 //! nginx and HAProxy configurations, imported and run. The expected values are derived from the products' behaviour.
 
-use netsplit_core::config_export::{Format, export};
-use netsplit_core::config_import::{Import, ImportOptions, detect, import_with};
-use netsplit_core::scenario::{Document, change};
+use netsplit_interop::config_export::{Format, export};
+use netsplit_interop::config_import::{Import, ImportOptions, detect, import_with};
+use netsplit_scenario::editing::change;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 

@@ -1,11 +1,11 @@
 //! An operation keeps its random numbers when a setting changes, so less latency slows no operation of an idle system.
 
-use netsplit_core::internal::scenario::cause::stale_reads;
-use netsplit_core::internal::session::{Finding, FindingOptions};
-use netsplit_core::observer::EvaluationContext;
-use netsplit_core::presets;
-use netsplit_core::scenario::changed;
-use netsplit_core::time::Span;
+use netsplit_base::time::Span;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_labs::presets;
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::evaluation::stores::stale_causes::stale_reads;
+use netsplit_session::finding::{Finding, FindingOptions};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 

@@ -1,10 +1,10 @@
 //! Serializable histories that do or do not satisfy strict serializability.
 
-use netsplit_core::history::workload::{self, End, WorkloadOperation};
-use netsplit_core::verdicts::isolation::Level;
-use netsplit_core::verdicts::linearizability::Options;
-use netsplit_core::verdicts::workloads::Workload::{self, ListAppend, RwRegister};
-use netsplit_core::verdicts::workloads::check;
+use netsplit_checker::history::workload::{self, End, WorkloadOperation};
+use netsplit_checker::verdicts::isolation::Level;
+use netsplit_checker::verdicts::linearizability::Options;
+use netsplit_checker::verdicts::workloads::Workload::{ListAppend, RwRegister};
+use netsplit_checker::verdicts::workloads::{Workload, check};
 
 /// Builds successful transactions from `(start, end, operations)` tuples, and gives them line numbers from 1.
 fn transaction_steps(transactions: &[(u32, u32, &str)]) -> Vec<WorkloadOperation> {

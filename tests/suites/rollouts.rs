@@ -1,6 +1,6 @@
 //! A rolling update replaces every replica and keeps the minimum number available.
 
-use netsplit_core::vocabulary::{DeploymentChange, Observed, StartupChange};
+use netsplit_engine::vocabulary::{DeploymentChange, Observed, StartupChange};
 use netsplit_tests::labs;
 use serde_json::json;
 

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::experiment::Run;
-use netsplit_core::internal::base::CaveatCode;
-use netsplit_core::internal::engine::accesses as recorded_accesses;
-use netsplit_core::run_export::Format;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::checker::{CheckOptions, check};
-use netsplit_core::vocabulary::{Observed, TransactionChange};
+use netsplit_base::caveat::CaveatCode;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::verdicts::checker::{CheckOptions, check};
+use netsplit_engine::recording::accesses::accesses as recorded_accesses;
+use netsplit_engine::vocabulary::{Observed, TransactionChange};
+use netsplit_formats::run_export::Format;
+use netsplit_scenario::runner::Run;
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -284,7 +284,7 @@ fn saga_atomicity_follows_plain_writes_further_down() {
 #[test]
 fn a_failed_check_has_the_size_that_its_message_gives() {
     let run =
-        labs::run(&netsplit_core::presets::named("double-spend").expect("a lab").document(), 1);
+        labs::run(&netsplit_labs::presets::named("double-spend").expect("a lab").document(), 1);
     for (verdict, metric) in
         [("rules-hold", "invariant_violations"), ("mutual-exclusion", "lock_violations")]
     {

@@ -3,7 +3,7 @@
 //! A saga has lookups, notifications, transactions and charges at providers. With `effects` on every service, the verdict must be the truth.
 //! Without them it may be inconclusive, but never wrong.
 
-use netsplit_core::summary::CheckOutcome;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use rayon::prelude::*;

@@ -1,9 +1,9 @@
 //! The JSON Schema accepts what the engine accepts.
 
 use jsonschema::Validator;
-use netsplit_core::params::Field;
-use netsplit_core::presets;
-use netsplit_core::scenario;
+use netsplit_base::params::Field;
+use netsplit_labs::presets;
+use netsplit_scenario::scenario;
 use netsplit_tests::architecture::architecture;
 use serde_json::{Value, json};
 

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::checker::{CheckOptions, parse_and_check};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::verdicts::checker::{CheckOptions, parse_and_check};
 use netsplit_tests::dice::Dice;
 use stateright::semantics::{
     ConsistencyTester, LinearizabilityTester, SequentialConsistencyTester, SequentialSpec,

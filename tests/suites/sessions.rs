@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::recording::Outcome;
-use netsplit_core::run_export::Format;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::checker::{CheckOptions, check};
-use netsplit_core::verdicts::guarantees::GUARANTEES;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::verdicts::checker::{CheckOptions, check};
+use netsplit_checker::verdicts::guarantees::GUARANTEES;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_formats::run_export::Format;
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};

@@ -2,13 +2,15 @@
 
 mod search;
 
-use netsplit_core::input::{self, print_source, update_source};
-use netsplit_core::internal::base::result_id;
-use netsplit_core::internal::scenario::{inactive_parameters, with_units};
-use netsplit_core::plan::Slo;
-use netsplit_core::scenario::{self, Document, apply, parameters};
-use netsplit_core::summary::{CheckOutcome, Summary};
-use netsplit_core::{evaluation, experiment, presets};
+use netsplit_base::result_names::result_id;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_engine::plan::Slo;
+use netsplit_formats::input::{self, print_source, update_source};
+use netsplit_labs::presets;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::needs::inactive_parameters;
+use netsplit_scenario::scenario::{Document, parameters, with_units};
+use netsplit_scenario::{evaluation, runner, scenario};
 use serde_json::{Value, json};
 
 const BASE_SCENARIO: &str = "v: 1
@@ -37,7 +39,7 @@ fn with_changes(changes: &Value) -> Document {
 }
 
 fn run_with_changes(changes: &Value) -> Summary {
-    experiment::summarise(&with_changes(changes), 1)
+    runner::summarise(&with_changes(changes), 1)
         .unwrap_or_else(|issues| panic!("{changes}: {issues}"))
 }
 
@@ -136,7 +138,7 @@ fn a_satisfiable_prerequisite_has_no_notice() {
         with_changes(&json!({ "calls.lb->app.retry.budget": {}, "faults": fault })),
         with_changes(&json!({ "nodes.db.connections.max": 5, "calls.app->db.connections": {} })),
     ] {
-        assert_eq!(experiment::plan(&document).expect("it is valid").notices, []);
+        assert_eq!(runner::plan(&document).expect("it is valid").notices, []);
     }
 }
 
@@ -268,7 +270,7 @@ fn a_strict_bound_excludes_its_value() {
 
 #[test]
 fn every_title_names_its_metric_or_verdict() {
-    let catalogue = experiment::catalogue();
+    let catalogue = runner::catalogue();
     for metric in evaluation::metrics() {
         let goal = Slo::parse(&format!("{} <= 0", metric.name), &catalogue);
         assert!(
@@ -300,8 +302,7 @@ fn a_hint_is_right_or_absent() {
         (json!({ "faults": crash("app/first") }), "\"app/first\" (a target is"),
         (json!({ "slos": ["max_stalenes < 1s"] }), "did you mean `max_staleness`?"),
     ] {
-        let error =
-            experiment::plan(&with_changes(&changes)).expect_err("it is invalid").to_string();
+        let error = runner::plan(&with_changes(&changes)).expect_err("it is invalid").to_string();
         assert!(error.contains(expected_hint), "{changes}: {error}");
     }
 }

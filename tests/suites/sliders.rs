@@ -1,12 +1,14 @@
 //! Tests that each of a lab's initial sliders clearly changes a displayed metric, unless the lab lists the slider under `immune_to`.
 
-use netsplit_core::internal::session::{
-    coarse_scale, default_controls, default_metrics, is_clear_change, is_immune, opening_controls,
+use netsplit_base::summary::{Metric, Summary};
+use netsplit_labs::presets;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::Document;
+use netsplit_session::session::Source;
+use netsplit_session::session::curves::{coarse_scale, is_clear_change};
+use netsplit_session::session::simple_view::{
+    default_controls, default_metrics, is_immune, opening_controls,
 };
-use netsplit_core::presets;
-use netsplit_core::scenario::{Document, apply};
-use netsplit_core::session::Source;
-use netsplit_core::summary::{Metric, Summary};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::json;

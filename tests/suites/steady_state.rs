@@ -12,9 +12,9 @@ mod settling;
 
 use std::collections::BTreeMap;
 
-use netsplit_core::evaluation;
-use netsplit_core::observer::EvaluationContext;
-use netsplit_core::scenario::Document;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_scenario::evaluation;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::Value;

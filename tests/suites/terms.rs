@@ -1,11 +1,12 @@
 //! Tests that input accepts standard industry terms, and that values are displayed with meaningful labels.
 
-use netsplit_core::experiment::validate_tries;
-use netsplit_core::link::Link;
-use netsplit_core::params::{OPTION_TERMS, STANDARD_TERMS};
-use netsplit_core::presets::{self, GalleryEntry};
-use netsplit_core::scenario::{
-    self, Document, Widget, apply, controls, located, none_label, parameters,
+use netsplit_analysis::experiment::validate_tries;
+use netsplit_base::params::{OPTION_TERMS, STANDARD_TERMS};
+use netsplit_labs::link::Link;
+use netsplit_labs::presets::{self, GalleryEntry};
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::{
+    self, Document, Widget, controls, located, none_label, parameters,
 };
 use serde_json::{Value, json};
 

@@ -8,8 +8,8 @@ mod formulas;
 mod loops;
 mod outages;
 
-use netsplit_core::experiment::Run;
-use netsplit_core::scenario::Document;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 
 const SEED_COUNT: u32 = 10;

@@ -8,11 +8,13 @@ mod introductions;
 mod openings;
 mod rests;
 
-use netsplit_core::experiment::{lint, validate_tries};
-use netsplit_core::internal::session::{step_comparison, step_rival};
-use netsplit_core::presets;
-use netsplit_core::scenario::{Document, StepTarget, Try, changed};
-use netsplit_core::summary::{CheckOutcome, Summary, Verdict};
+use netsplit_analysis::experiment::{lint, validate_tries};
+use netsplit_base::summary::{CheckOutcome, Summary, Verdict};
+use netsplit_labs::presets;
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::scenario::{Document, StepTarget, Try};
+use netsplit_session::finding::step_comparison;
+use netsplit_session::session::step_rival;
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::json;
@@ -189,7 +191,7 @@ fn a_step_has_at_most_two_sentences() {
     for preset in presets::all() {
         let document = preset.document();
         for step in &document.scenario().expect("a preset").story.tries.0 {
-            let pages = netsplit_core::session::introduction_pages(&step.says);
+            let pages = netsplit_session::session::introduction_pages(&step.says);
             let is_short = pages.len() == 1 && step.says.len() <= 200;
             assert!(is_short, "{}: {}", preset.id, step.says);
         }

@@ -3,7 +3,7 @@
 //! The part of `netsplit.d.ts` below `GENERATED_MARKER` is generated from the Rust types. After an intended change, regenerate it with `UPDATE_TYPES=1
 //! cargo test --package netsplit-tests types`. `tests/e2e/types/` compares it with each release.
 
-use netsplit_core::scenario;
+use netsplit_scenario::scenario;
 use netsplit_tests::typescript::{alias, interfaces};
 use serde_json::{Map, Value, json};
 

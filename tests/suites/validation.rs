@@ -3,7 +3,7 @@
 //! `figures.txt` holds the results of the topic "calls", which must be bit-identical natively, in WebAssembly and on the page. After an intended
 //! engine change, regenerate it with `UPDATE_FIGURES=1 cargo test -p netsplit-tests calls_give -- --ignored`.
 
-use netsplit_core::validation::{Figure, Reference, Row, TOPICS, Tolerance, Topic};
+use netsplit_analysis::validation::{Figure, Reference, Row, TOPICS, Tolerance, Topic};
 #[cfg(target_arch = "wasm32")]
 use wasm_bindgen_test::wasm_bindgen_test as test;
 

@@ -1,6 +1,6 @@
 //! Tests that metrics and verdicts cover every node and event of a run, and are not distorted by background errors or probes.
 
-use netsplit_core::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 

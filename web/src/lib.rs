@@ -35,7 +35,7 @@ pub mod workers;
 mod workspace;
 
 use js_sys::futures::spawn_local;
-use netsplit_model::internal::check_complete;
+use netsplit_labs::link::completeness::check_complete;
 
 use share::incomplete_link::{IncompleteLink, IncompleteLinkProps};
 

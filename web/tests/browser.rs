@@ -2,7 +2,7 @@
 
 #![cfg(any(target_arch = "wasm32", clippy))]
 
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
 use netsplit_session::session::OpenedLink;
 use netsplit_web::browser::{self, address};
 use netsplit_web::store::State;

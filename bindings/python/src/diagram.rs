@@ -1,14 +1,12 @@
 //! Draws one instant of a run.
 
-use netsplit_core::experiment;
-use netsplit_core::figures::DIAGRAM;
-use netsplit_core::internal::session::{Finding, FindingOptions};
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::scenario::Document;
+use netsplit_base::params::{Issue, Issues};
 use netsplit_picture::export::Renderer;
-use netsplit_picture::internal::{queried_figure, show_diagnosis};
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{DIAGRAM, Document};
+use netsplit_session::finding::{Finding, FindingOptions};
 
 /// The architecture diagram, or a named figure, `at` seconds into the run. The default is the instant at which the page opens.
 pub(crate) fn svg(
@@ -25,14 +23,14 @@ pub(crate) fn svg(
         let problem = format!("at: expected 0 to {duration} seconds, found {at}");
         return Err(Issue::whole(problem).into());
     }
-    let run = experiment::run_sampled(&document, seed, sample)?;
+    let run = runner::run_sampled(&document, seed, sample)?;
     let id = name.unwrap_or(DIAGRAM);
     let brief = FindingOptions { figure: Some(id.to_owned()), ..FindingOptions::default() };
     let finding = Finding::of(&document, &run, &brief)?;
     let clip = &finding.clip;
     let at = at.unwrap_or(clip.still);
     let mut renderer = Renderer::new(&document, &run, None, None)?;
-    show_diagnosis(&mut renderer, &finding);
-    let scene = queried_figure(&renderer, &clip.query(id, at, false), at)?;
+    renderer.show_diagnosis(&finding);
+    let scene = renderer.figure_for(&clip.query(id, at, false), at)?;
     Ok(svg::standalone(&scene, Theme::Light))
 }

@@ -65,7 +65,7 @@ fn native(module: &Bound<'_, PyModule>) -> PyResult<()> {
         ));
     }
     let py = module.py();
-    module.add("ENGINE", netsplit_core::ENGINE)?;
+    module.add("ENGINE", netsplit_engine::ENGINE)?;
     module.add("VERSION", env!("CARGO_PKG_VERSION"))?;
     module.add("Error", py.get_type::<Error>())?;
     module.add("InputError", py.get_type::<InputError>())?;

@@ -1,9 +1,9 @@
 //! Arguments and help of `check`.
 
 use clap::Args;
-use netsplit_core::history::{Keys, Value};
-use netsplit_core::verdicts::checker::{Checker, ConsistencyModel};
-use netsplit_core::verdicts::linearizability::{FailedCas, Nil, Options};
+use netsplit_checker::history::{Keys, Value};
+use netsplit_checker::verdicts::checker::{Checker, ConsistencyModel};
+use netsplit_checker::verdicts::linearizability::{FailedCas, Nil, Options};
 
 const CHECK_HELP: &str = "A history is linearizable if its operations have a total order that respects real time and in which every read returns the latest write.
 Each key is checked separately. An operation that ends in \"info\", or never completes, may or may not have taken effect.

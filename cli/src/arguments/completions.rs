@@ -3,7 +3,7 @@
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, Args, Command};
 use clap_complete::Shell;
-use netsplit_core::presets;
+use netsplit_labs::presets;
 
 use super::{Arguments, SOURCE_HELP};
 

@@ -1,7 +1,7 @@
 //! Arguments of the commands that give advice.
 
 use clap::Args;
-use netsplit_core::guidance::guide::Need;
+use netsplit_analysis::guidance::guide::Need;
 
 use super::{SOURCE_HELP, parse_setting};
 

@@ -1,7 +1,7 @@
 //! Arguments of `netsplit import`.
 
 use clap::Args;
-use netsplit_core::config_import::ImportFormat;
+use netsplit_interop::config_import::ImportFormat;
 
 /// Reads a product's configuration as call policies.
 #[derive(Args)]

@@ -1,8 +1,8 @@
 //! Arguments and help of `latency`.
 
 use clap::Args;
-use netsplit_core::latency_import::LatencyOptions;
-use netsplit_core::time::Span;
+use netsplit_base::time::Span;
+use netsplit_interop::latency_import::LatencyOptions;
 
 /// Makes a distribution of latencies that were measured elsewhere.
 #[derive(Args)]

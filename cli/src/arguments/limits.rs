@@ -3,8 +3,8 @@
 use std::cell::Cell;
 
 use clap::{ArgMatches, Args, Command, FromArgMatches};
-use netsplit_core::params::Bytes;
-use netsplit_core::scenario::RunLimits;
+use netsplit_base::params::Bytes;
+use netsplit_engine::plan::RunLimits;
 
 /// The commands that run a simulation.
 const SIMULATION_COMMANDS: [&str; 14] = [

@@ -3,7 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use netsplit_core::experiment::optimize::{Axis, Options};
+use netsplit_analysis::experiment::optimize::Options;
+use netsplit_analysis::experiment::space::Axis;
 
 use super::search::parse_job_count;
 use super::{Selection, parse_seed_count};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use netsplit_core::time::Span;
+use netsplit_base::time::Span;
 
 use super::Selection;
 

@@ -1,7 +1,7 @@
 //! Arguments and help of `report`.
 
 use clap::Args;
-use netsplit_core::guidance::Weakness;
+use netsplit_analysis::guidance::Weakness;
 
 use super::Selection;
 

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use netsplit_core::experiment::search::MAX_FAULTS;
+use netsplit_analysis::experiment::search::MAX_FAULTS;
 
 use super::{Selection, parse_seed_count};
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use clap::{Args, ValueEnum};
-use netsplit_core::experiment::space::Axis;
+use netsplit_analysis::experiment::space::Axis;
 
 use super::search::parse_job_count;
 use super::{SOURCE_HELP, Selection, parse_seed_count, parse_setting};

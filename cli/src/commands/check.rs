@@ -4,15 +4,15 @@ use std::borrow::Cow;
 use std::io::Read;
 
 use flate2::read::MultiGzDecoder;
-use netsplit_core::history::{LARGEST, ReadOptions};
-use netsplit_core::input::decode;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::checker::{
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::history::{LARGEST, ReadOptions};
+use netsplit_checker::verdicts::checker::{
     self, CheckOptions, CheckedHistory, CheckedWorkload, Report,
 };
-use netsplit_core::verdicts::isolation::IsolationLevel;
-use netsplit_core::verdicts::linearizability::Options;
+use netsplit_checker::verdicts::isolation::IsolationLevel;
+use netsplit_checker::verdicts::linearizability::Options;
+use netsplit_formats::input::decode;
 use serde::Serialize;
 
 use crate::arguments::Check;

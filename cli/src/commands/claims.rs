@@ -3,13 +3,12 @@
 mod caveats;
 mod documents;
 
-use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
-use netsplit_core::internal::analysis::run_claims;
-use netsplit_core::internal::session::outcome_word;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results, run_claims};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_base::unit::Unit;
+use netsplit_scenario::scenario::Document;
+use netsplit_session::session::checks::outcome_word;
 use rayon::prelude::*;
 use serde::Serialize;
 

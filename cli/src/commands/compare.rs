@@ -1,19 +1,23 @@
 //! `compare`: compares two designs on the same seeds.
 
-use netsplit_core::evaluation;
-use netsplit_core::experiment::seeds::{
+use netsplit_analysis::diagnosis::{ChangeStudy, Scope};
+use netsplit_analysis::distinct::distinct;
+use netsplit_analysis::experiment::lower_bounds::{LowerBounds, is_mean_lower_bound};
+use netsplit_analysis::experiment::seeds::{
     self, Design, Domain, Estimate, PairedComparison, RunResults,
 };
-use netsplit_core::internal::analysis::{
-    ChangeStudy, LowerBounds, Scope, distinct, is_mean_lower_bound,
-};
-use netsplit_core::internal::base::{Caveat, names_verdict};
-use netsplit_core::internal::scenario::{bound_prefix, is_lab};
-use netsplit_core::internal::session::{Contest, DOES_NOT_APPLY, Differences, limited_metric};
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::products;
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_base::caveat::Caveat;
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::result_names::names_verdict;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_interop::products;
+use netsplit_scenario::censoring::bound_prefix;
+use netsplit_scenario::evaluation;
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::built_in::is_lab;
+use netsplit_session::race::differences::Differences;
+use netsplit_session::race::numbers::DOES_NOT_APPLY;
+use netsplit_session::race::trade_off::{Contest, limited_metric};
 use rayon::prelude::*;
 use serde::Serialize;
 

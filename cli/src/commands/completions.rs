@@ -1,6 +1,6 @@
 //! `completions`: prints a shell completion script.
 
-use netsplit_core::params::Issues;
+use netsplit_base::params::Issues;
 
 use crate::arguments::Completions;
 use crate::output;

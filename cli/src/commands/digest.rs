@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use netsplit_core::experiment;
-use netsplit_core::params::Issues;
-use netsplit_core::plan::Plan;
-use netsplit_core::random::Seed;
-use netsplit_core::simulation::Simulation;
+use netsplit_base::params::Issues;
+use netsplit_base::random::Seed;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::simulation::Simulation;
+use netsplit_scenario::runner;
 use serde::Serialize;
 
 use crate::arguments::Digest;
@@ -30,7 +30,7 @@ pub(super) fn print_digests(digest: &Digest) -> Result<bool, Issues> {
     let labs = source::open_or_all_labs(digest.source.as_deref())?;
     let progress = Progress::bar("simulating", labs.len() * digest.seeds as usize, "runs");
     for (lab, link) in labs {
-        let plan = Arc::new(experiment::plan(&link.document)?);
+        let plan = Arc::new(runner::plan(&link.document)?);
         for seed in 1..=digest.seeds {
             let run_digest = progress.run_step(|| compute_digest(&lab, &plan, seed));
             if !digest.json && !progress.suspend(|| print_digest(&run_digest))? {

@@ -1,7 +1,7 @@
 //! `export`: prints call policies as a product's configuration.
 
-use netsplit_core::config_export;
-use netsplit_core::params::Issues;
+use netsplit_base::params::Issues;
+use netsplit_interop::config_export;
 
 use crate::arguments::Export;
 use crate::{output, source};

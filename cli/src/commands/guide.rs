@@ -1,7 +1,7 @@
 //! `guide`: recommends design decisions from the answers to a few questions.
 
-use netsplit_core::guidance::guide::{self, Answers, Decision, NEEDS, Need, Pattern, Topic};
-use netsplit_core::params::Issues;
+use netsplit_analysis::guidance::guide::{self, Answers, Decision, NEEDS, Need, Pattern, Topic};
+use netsplit_base::params::Issues;
 use serde_json::{Value, json};
 
 use crate::arguments::Guide;

@@ -1,10 +1,11 @@
 //! `import`: reads a product's configuration as call policies.
 
-use netsplit_core::config_import::{ImportOptions, detect, import_with};
-use netsplit_core::input::InputError;
-use netsplit_core::params::{Issue, Issues, join_names};
-use netsplit_core::scenario::{change, read_json};
-use netsplit_core::session::drop_defaults;
+use netsplit_base::params::{Issue, Issues, join_names};
+use netsplit_formats::input::InputError;
+use netsplit_interop::config_import::{ImportOptions, detect, import_with};
+use netsplit_scenario::editing::change;
+use netsplit_scenario::scenario::read_json;
+use netsplit_session::session::drop_defaults;
 use serde_json::json;
 
 use crate::arguments::Import;
@@ -43,7 +44,7 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
                 drop_defaults(&link.document, &mut document, &paths);
             }
             merge_notes = merge.notes;
-            netsplit_core::experiment::plan(&document)?;
+            netsplit_scenario::runner::plan(&document)?;
             output::print_edited(original_text.as_deref(), &document)?
         }
     };

@@ -1,9 +1,9 @@
 //! `inevitable`: finds the time after which a run fails under every seed.
 
-use netsplit_core::experiment::causality::{BranchPoint, CausalityAnalysis, CausalityOptions};
-use netsplit_core::panel::LogLine;
-use netsplit_core::params::Issues;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::experiment::causality::{BranchPoint, CausalityAnalysis, CausalityOptions};
+use netsplit_base::panel::LogLine;
+use netsplit_base::params::Issues;
+use netsplit_base::summary::CheckOutcome;
 use serde_json::{Value, json};
 
 use crate::arguments;

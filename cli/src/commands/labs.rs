@@ -1,8 +1,8 @@
 //! `labs`: lists the built-in scenarios.
 
-use netsplit_core::params::{Issues, Kind};
-use netsplit_core::presets::{self, Preset};
-use netsplit_core::scenario::{ControlState, Try, Widget, controls, standard_controls};
+use netsplit_base::params::{Issues, Kind};
+use netsplit_labs::presets::{self, Preset};
+use netsplit_scenario::scenario::{ControlState, Try, Widget, controls, standard_controls};
 use serde::Serialize;
 
 use crate::arguments::Labs;

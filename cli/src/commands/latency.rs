@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 use std::io::BufReader;
 
-use netsplit_core::input::Decoder;
-use netsplit_core::latency_import;
-use netsplit_core::params::{Issue, Issues};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_formats::input::Decoder;
+use netsplit_interop::latency_import;
 
 use crate::arguments::Latency;
 use crate::progress::Progress;

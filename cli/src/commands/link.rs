@@ -1,10 +1,10 @@
 //! `link`: encodes a scenario as a URL.
 
-use netsplit_core::experiment;
-use netsplit_core::internal::model::linked_step;
-use netsplit_core::link::Link;
-use netsplit_core::params::Issues;
-use netsplit_core::time::Span;
+use netsplit_base::params::Issues;
+use netsplit_base::time::Span;
+use netsplit_labs::link::Link;
+use netsplit_labs::link::step::linked_step;
+use netsplit_scenario::runner;
 
 use crate::arguments::Address;
 use crate::output;
@@ -15,7 +15,7 @@ use crate::output;
 /// If the scenario is invalid, or too large for a link.
 pub(super) fn print_link(address: &Address) -> Result<bool, Issues> {
     let mut link = address.selection.load()?;
-    experiment::plan(&link.document)?;
+    runner::plan(&link.document)?;
     let step_time = linked_step(&link).and_then(|(_, step)| step.at);
     link.at = link.at.or(step_time.map(Span::as_secs));
     let relative_url = link.address();

@@ -2,14 +2,15 @@
 
 use std::sync::OnceLock;
 
-use netsplit_core::guidance::advisor::{self, Advice};
-use netsplit_core::guidance::{self, Assessment, Failure, FixReport, Job, Rating, Simulator};
-use netsplit_core::internal::base::{Caveat, CaveatCode};
-use netsplit_core::internal::scenario::{notice_text, standard_path};
-use netsplit_core::params::{Issues, counted};
-use netsplit_core::plan::{Notice, Plan};
-use netsplit_core::scenario::Document;
-use netsplit_core::{experiment, products};
+use netsplit_analysis::guidance::advisor::{self, Advice};
+use netsplit_analysis::guidance::{Assessment, Failure, FixReport, Job, Rating, Simulator};
+use netsplit_analysis::{experiment, guidance};
+use netsplit_base::caveat::{Caveat, CaveatCode};
+use netsplit_base::params::{Issues, counted};
+use netsplit_engine::plan::{Notice, Plan};
+use netsplit_interop::products;
+use netsplit_scenario::runner::caveats::notice_text;
+use netsplit_scenario::scenario::{Document, standard_path};
 use serde_json::{Value, json};
 
 use super::study::{assumption_caveats, print_run_caveats, run_jobs};
@@ -184,7 +185,7 @@ fn notices_or_summary(
         "{}, {}, {}",
         counted(topology.nodes.len(), "node"),
         counted(topology.routes.len(), "call"),
-        counted(netsplit_core::internal::engine::injected_faults(plan).count(), "fault"),
+        counted(netsplit_engine::plan::sliders::injected_faults(plan).count(), "fault"),
     );
     match (skip_reason, failures.len()) {
         (Some(why), _) => format!(

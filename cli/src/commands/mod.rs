@@ -29,8 +29,8 @@ mod sweep;
 mod validate;
 mod why;
 
-use netsplit_core::params::Issues;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_base::params::Issues;
+use netsplit_base::summary::CheckOutcome;
 
 use crate::arguments::Command;
 

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use netsplit_core::internal::interop::is_pod_usage;
-use netsplit_core::internal::scenario::standardized;
-use netsplit_core::params::{Issue, Issues, counted};
-use netsplit_core::system_import::{EntryFit, FitReport, Importer};
-use netsplit_core::unit::Unit;
+use netsplit_base::params::{Issue, Issues, counted};
+use netsplit_base::unit::Unit;
+use netsplit_interop::system_import::manifests::top::is_pod_usage;
+use netsplit_interop::system_import::{EntryFit, FitReport, Importer};
+use netsplit_scenario::scenario::standardized;
 use serde_json::json;
 
 use crate::arguments::Model;
@@ -87,7 +87,7 @@ fn collect_files(source: &str, skipped_files: &mut Vec<String>) -> Result<Vec<St
 }
 
 fn fit_report_lines(report: &FitReport) -> Vec<String> {
-    let describe_file = |file: &netsplit_core::system_import::FileRead| {
+    let describe_file = |file: &netsplit_interop::system_import::FileRead| {
         format!("Read {}: {}.", file.name, file.contents)
     };
     let mut lines = Vec::from_iter(report.coverage());

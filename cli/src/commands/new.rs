@@ -1,9 +1,9 @@
 //! `new`: prints a starter scenario.
 
-use netsplit_core::guidance::design;
-use netsplit_core::guidance::guide::{self, Answers};
-use netsplit_core::input::print_source;
-use netsplit_core::params::{Issue, Issues};
+use netsplit_analysis::guidance::guide::Answers;
+use netsplit_analysis::guidance::{design, guide};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_formats::input::print_source;
 
 use crate::arguments::New;
 use crate::output;
@@ -49,5 +49,5 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
     if new.json {
         return output::print_json(design.value());
     }
-    output::print_json(&netsplit_core::internal::scenario::standardized(design.value()))
+    output::print_json(&netsplit_scenario::scenario::standardized(design.value()))
 }

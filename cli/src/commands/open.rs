@@ -1,7 +1,7 @@
 //! `open`: prints a link as a scenario.
 
-use netsplit_core::link::DEFAULT_SEED;
-use netsplit_core::params::Issues;
+use netsplit_base::params::Issues;
+use netsplit_labs::link::DEFAULT_SEED;
 
 use crate::arguments::Open;
 use crate::{output, source};

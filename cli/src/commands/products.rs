@@ -1,7 +1,7 @@
 //! `products`: lists the default call policies and node settings of products.
 
-use netsplit_core::params::Issues;
-use netsplit_core::products::{Policy, node_defaults, policies};
+use netsplit_base::params::Issues;
+use netsplit_interop::products::{Policy, node_defaults, policies};
 
 use crate::arguments::Products;
 use crate::output;

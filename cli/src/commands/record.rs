@@ -1,7 +1,7 @@
 //! `record`: prints a run in a format that other tools read.
 
-use netsplit_core::params::Issues;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_base::params::Issues;
+use netsplit_base::summary::CheckOutcome;
 
 use crate::arguments;
 use crate::output;

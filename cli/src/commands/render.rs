@@ -2,24 +2,26 @@
 
 mod posters;
 
-use netsplit_core::experiment::Run;
-use netsplit_core::figures::DIAGRAM;
-use netsplit_core::internal::formats::svg_with_link;
-use netsplit_core::internal::model::{Pictures, View, linked_step};
-use netsplit_core::internal::session::{RaceKind, Screen, Venue};
-use netsplit_core::link::{DEFAULT_SEED, Link};
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::replay::narration;
-use netsplit_core::scenario::Scenario;
-use netsplit_core::session::SpeedProfile;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::time::Span;
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_base::time::Span;
+use netsplit_formats::picture_link::svg_with_link;
+use netsplit_labs::link::step::linked_step;
+use netsplit_labs::link::{DEFAULT_SEED, Link};
+use netsplit_labs::view::{Pictures, View};
 use netsplit_picture::export::{FOOTER_HEIGHT, Renderer, scale_to_fit, with_timestamp};
-use netsplit_picture::internal::{
-    Framing, LinkedScreen, Side, Stage, queried_figure, show_diagnosis,
-};
+use netsplit_picture::linked::{LinkedScreen, Side};
+use netsplit_picture::stage::Stage;
+use netsplit_picture::stage::picture::Framing;
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
+use netsplit_replay::replay::narration;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::{DIAGRAM, Scenario};
+use netsplit_session::screen::Screen;
+use netsplit_session::screen::lesson::Venue;
+use netsplit_session::screen::results::RaceKind;
+use netsplit_session::session::SpeedProfile;
 
 use crate::arguments::Render;
 use crate::progress::Progress;
@@ -150,14 +152,14 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
     let height = args.height.map(|height| height - footer_height);
     let mut renderer = Renderer::new(&link.document, run, args.width, height)?;
     let LinkedScreen { screen, finding, .. } = linked_screen(args, link, run)?;
-    show_diagnosis(&mut renderer, &finding);
+    renderer.show_diagnosis(&finding);
     let subject = choose_picture(args, link, run, &screen);
     let clip = &finding.clip;
     let still_time = times.cursor.unwrap_or(clip.still).clamp(times.range.0, times.range.1);
     let scene_at = |at: Option<f64>| match subject {
         PictureChoice::Figure(id) => {
             let at = at.unwrap_or(still_time);
-            queried_figure(&renderer, &clip.query(id, at, args.animate), at)
+            renderer.figure_for(&clip.query(id, at, args.animate), at)
         }
         PictureChoice::Chart(id) => renderer.chart(id, at),
     };

@@ -3,15 +3,17 @@
 use std::fmt::Write as _;
 use std::sync::OnceLock;
 
-use netsplit_core::experiment;
-use netsplit_core::guidance::{self, Assessment, Finding, Job, Simulator, StressReport, Weakness};
-use netsplit_core::internal::analysis::{finding_cause, without_incidents};
-use netsplit_core::internal::base::{Caveat, CaveatCode};
-use netsplit_core::internal::scenario::plan_caveats;
-use netsplit_core::link::Link;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::run_export::markdown_text;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::guidance::{
+    self, Assessment, Finding, Job, Simulator, StressReport, Weakness, finding_cause,
+    without_incidents,
+};
+use netsplit_base::caveat::{Caveat, CaveatCode};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_formats::run_export::markdown_text;
+use netsplit_labs::link::Link;
+use netsplit_scenario::runner;
+use netsplit_scenario::runner::caveats::plan_caveats;
 use serde_json::{Value, json};
 
 use super::study::{assumption_caveats, run_jobs};
@@ -41,7 +43,7 @@ struct FindingEntry<'a> {
 /// If the scenario is invalid.
 pub(super) fn print_stress_report(options: &Report) -> Result<CheckOutcome, Issues> {
     let link = options.selection.load()?;
-    if link.seed != netsplit_core::link::DEFAULT_SEED {
+    if link.seed != netsplit_labs::link::DEFAULT_SEED {
         let problem = format!(
             "`netsplit report` always uses seed 1; remove seed {} from the command or link",
             link.seed
@@ -56,7 +58,7 @@ pub(super) fn print_stress_report(options: &Report) -> Result<CheckOutcome, Issu
         |finding: &Finding| progress.print_above_bar(&format!("Harm: {}", finding.title));
     let report = guidance::stress_test(&link.document, &simulator, &announce)?;
     let mut caveats = assumption_caveats(&report.assumptions);
-    let baseline = experiment::plan(&without_incidents(&link.document)?.0)?;
+    let baseline = runner::plan(&without_incidents(&link.document)?.0)?;
     caveats.extend(plan_caveats(&baseline));
     caveats.extend(baseline_caveats.get().cloned().unwrap_or_default());
     let entries = report.findings.iter().enumerate().map(|(rank, finding)| {

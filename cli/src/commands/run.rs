@@ -3,17 +3,17 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use netsplit_core::experiment;
-use netsplit_core::guidance::Job;
-use netsplit_core::internal::analysis::{Diagnosis, MAX_EVENTS_TO_TRACE};
-use netsplit_core::internal::scenario::evaluate;
-use netsplit_core::link::Link;
-use netsplit_core::observer::EvaluationContext;
-use netsplit_core::params::Issues;
-use netsplit_core::plan::Plan;
-use netsplit_core::recording::Recording;
-use netsplit_core::simulation::{self, Simulation};
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::diagnosis::answer::{Diagnosis, MAX_EVENTS_TO_TRACE};
+use netsplit_analysis::guidance::Job;
+use netsplit_base::params::Issues;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::simulation::{self, Simulation};
+use netsplit_labs::link::Link;
+use netsplit_scenario::runner;
+use netsplit_scenario::runner::evaluate;
 use rayon::prelude::*;
 
 use crate::arguments::{Run, max_events};
@@ -35,8 +35,8 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let link = run.selection.load()?;
     let scenario = link.document.scenario()?;
     let time_limit = run.max_seconds.map(Duration::from_secs);
-    let plan = Arc::new(experiment::plan(&link.document)?);
-    let mut simulation = experiment::simulation(&plan, link.seed, run.sample);
+    let plan = Arc::new(runner::plan(&link.document)?);
+    let mut simulation = runner::simulation(&plan, link.seed, run.sample);
     if let Some(events) = max_events() {
         simulation = simulation.with_budget(events);
     }
@@ -67,13 +67,13 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         .or(report.summary.outcome() == CheckOutcome::Yes)
 }
 
-/// Like [`experiment::run`], with a progress bar.
+/// Like [`netsplit_scenario::runner::run`], with a progress bar.
 ///
 /// # Errors
 /// If the scenario is invalid.
-pub(super) fn run_with_progress(link: &Link) -> Result<experiment::Run, Issues> {
-    let plan = Arc::new(experiment::plan(&link.document)?);
-    let simulation = experiment::simulation(&plan, link.seed, None);
+pub(super) fn run_with_progress(link: &Link) -> Result<runner::Run, Issues> {
+    let plan = Arc::new(runner::plan(&link.document)?);
+    let simulation = runner::simulation(&plan, link.seed, None);
     Ok(simulate(plan, simulation, &|| false))
 }
 
@@ -81,11 +81,11 @@ fn simulate(
     plan: Arc<Plan>,
     simulation: Simulation,
     is_timed_out: &dyn Fn() -> bool,
-) -> experiment::Run {
+) -> runner::Run {
     let recording = Arc::new(simulate_in_slices(simulation, is_timed_out));
     let _progress = Progress::spinner("checking the run");
     let summary = evaluate(&EvaluationContext::new(&plan, &recording));
-    experiment::Run { plan, recording, summary }
+    runner::Run { plan, recording, summary }
 }
 
 /// What a diagnosis is for.
@@ -100,7 +100,7 @@ pub(super) enum Depth {
 /// Finds the trigger, the cause and a fix of each failed SLO.
 pub(super) fn diagnose(
     link: &Link,
-    run: &experiment::Run,
+    run: &runner::Run,
     depth: Depth,
     is_timed_out: &dyn Fn() -> bool,
 ) -> Diagnosis {
@@ -174,18 +174,19 @@ fn start_deadline_timer(limit: Option<Duration>) -> impl Fn() -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::presets;
-    use netsplit_core::recording::Digest;
-    use netsplit_core::scenario::Document;
-    use netsplit_core::summary::Summary;
+    use netsplit_base::summary::Summary;
+    use netsplit_engine::recording::Digest;
+    use netsplit_labs::presets;
+    use netsplit_scenario::runner;
+    use netsplit_scenario::scenario::Document;
 
     fn simulate_document(
         document: &Document,
         seed: u32,
         limit: Option<Duration>,
     ) -> (Summary, Digest) {
-        let plan = Arc::new(experiment::plan(document).unwrap());
-        let simulation = experiment::simulation(&plan, seed, None);
+        let plan = Arc::new(runner::plan(document).unwrap());
+        let simulation = runner::simulation(&plan, seed, None);
         let run = simulate(plan, simulation, &start_deadline_timer(limit));
         (run.summary, run.recording.digest())
     }
@@ -207,7 +208,7 @@ mod tests {
     fn simulating_in_slices_gives_the_same_run() {
         let document = presets::first().document();
         let (_, sliced_digest) = simulate_document(&document, 5, None);
-        let recording = experiment::run(&document, 5).unwrap().recording;
+        let recording = runner::run(&document, 5).unwrap().recording;
         assert_eq!(sliced_digest, recording.digest());
     }
 

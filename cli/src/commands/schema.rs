@@ -1,7 +1,7 @@
 //! `schema`: prints the JSON Schema for scenario files, which editors use for completion and validation.
 
-use netsplit_core::params::Issues;
-use netsplit_core::scenario;
+use netsplit_base::params::Issues;
+use netsplit_scenario::scenario;
 
 use crate::output;
 

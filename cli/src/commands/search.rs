@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use netsplit_core::experiment::search::{
+use netsplit_analysis::experiment::search::{
     Counterexample, CounterexampleReport, Search, SearchOptions,
 };
-use netsplit_core::params::Issues;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::unit::Unit;
+use netsplit_base::params::Issues;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_base::unit::Unit;
 use serde_json::{Value, json};
 
 use crate::output::{self, sanitize, sanitize_line};

@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use netsplit_core::experiment::seeds::{Design, Domain, Estimate, RunResults};
-use netsplit_core::guidance::Job;
-use netsplit_core::internal::base::{Caveat, CaveatCode};
-use netsplit_core::internal::scenario::plan_caveats;
-use netsplit_core::link::DEFAULT_SEED;
-use netsplit_core::plan::Plan;
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::{CheckOutcome, Summary};
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::seeds::{Design, Domain, Estimate, RunResults};
+use netsplit_analysis::guidance::Job;
+use netsplit_base::caveat::{Caveat, CaveatCode};
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::Plan;
+use netsplit_labs::link::DEFAULT_SEED;
+use netsplit_scenario::runner::caveats::plan_caveats;
+use netsplit_scenario::scenario::Document;
 use rayon::prelude::*;
 
 use crate::output;

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::assumptions::is_cost;
-use netsplit_core::experiment::seeds::{Design, Domain, Estimate, RunResults};
-use netsplit_core::experiment::space::{Axis, Space, label};
-use netsplit_core::experiment::sweep::Threshold;
-use netsplit_core::internal::analysis::is_mean_lower_bound;
-use netsplit_core::internal::base::Caveat;
-use netsplit_core::internal::scenario::{bound_prefix, has_lower_bound};
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::run_export::cell;
-use netsplit_core::summary::{CheckOutcome, Metric};
+use netsplit_analysis::experiment::lower_bounds::is_mean_lower_bound;
+use netsplit_analysis::experiment::seeds::{Design, Domain, Estimate, RunResults};
+use netsplit_analysis::experiment::space::{Axis, Space, label};
+use netsplit_analysis::experiment::sweep::Threshold;
+use netsplit_base::caveat::Caveat;
+use netsplit_base::csv::csv_cell as cell;
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::summary::{CheckOutcome, Metric};
+use netsplit_scenario::assumptions::is_cost;
+use netsplit_scenario::censoring::{bound_prefix, has_lower_bound};
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 

@@ -1,8 +1,8 @@
 //! `validate`: compares simulation results with published figures and closed-form results.
 
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::scenario::RunLimits;
-use netsplit_core::validation::{Figure, Reference, Row, TOPICS, Topic};
+use netsplit_analysis::validation::{Figure, Reference, Row, TOPICS, Topic};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_engine::plan::RunLimits;
 use rayon::prelude::*;
 
 use crate::arguments::{Validate, run_limits};

@@ -1,12 +1,12 @@
 //! `why`: explains tail latency, failed requests and delayed events, or traces one request.
 
-use netsplit_core::experiment;
-use netsplit_core::internal::analysis::{Answer, Diagnosis};
-use netsplit_core::internal::scenario::cause::Harm;
-use netsplit_core::observer::EvaluationContext;
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::unit::Unit;
-use netsplit_core::views::{EventDelays, Failures, LatencyBreakdown, Waterfall};
+use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis};
+use netsplit_analysis::experiment;
+use netsplit_analysis::views::{EventDelays, Failures, LatencyBreakdown, Waterfall};
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::unit::Unit;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_scenario::cause::Harm;
 use serde::Serialize;
 
 use crate::output::{self, sanitize, sanitize_line};

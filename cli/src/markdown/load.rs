@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use netsplit_core::block::{Block, BlockError, Resolved, Source};
-use netsplit_core::internal::formats::poster_name;
-use netsplit_core::internal::session::retimed_block;
-use netsplit_core::params::{Issue, Issues, join_names};
-use netsplit_core::presets;
+use netsplit_base::params::{Issue, Issues, join_names};
+use netsplit_formats::block::poster::poster_name;
+use netsplit_formats::block::{Block, BlockError, Resolved, Source};
+use netsplit_labs::presets;
+use netsplit_session::message_fault::opening::retimed_block;
 
 use super::{Content, find_embeds, unchecked};
 use crate::{output, source};

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::internal::analysis::{Answer, Impact, MeasuredHarm};
-use netsplit_core::internal::base::Caveat;
-use netsplit_core::internal::scenario::Damage;
-use netsplit_core::internal::scenario::impact::Victim;
-use netsplit_core::summary::{
+use netsplit_analysis::diagnosis::answer::Answer;
+use netsplit_analysis::diagnosis::review::{Impact, MeasuredHarm};
+use netsplit_base::caveat::Caveat;
+use netsplit_base::summary::{
     Evidence, NodeSummary, ObjectiveResult, RouteSummary, Summary, Verdict,
 };
-use netsplit_core::vocabulary::Outcome;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::evaluation::harm_list::Victim;
+use netsplit_scenario::results::Damage;
 use serde::Serialize;
 use serde_json::{Value, json};
 

@@ -1,11 +1,11 @@
 //! Formats the result of a history check as text or JSON.
 
-use netsplit_core::history::{Call, Clock, Completion, History, Operation, Value};
-pub(crate) use netsplit_core::params::counted;
-use netsplit_core::verdicts::checker::CheckedKeys;
-use netsplit_core::verdicts::evidence::{self, HEADINGS};
-use netsplit_core::verdicts::guarantees::Guarantee;
-use netsplit_core::verdicts::linearizability::{FailedCas, Nil, Violation};
+pub(crate) use netsplit_base::params::counted;
+use netsplit_checker::history::{Call, Clock, Completion, History, Operation, Value};
+use netsplit_checker::verdicts::checker::CheckedKeys;
+use netsplit_checker::verdicts::evidence::{self, HEADINGS};
+use netsplit_checker::verdicts::guarantees::Guarantee;
+use netsplit_checker::verdicts::linearizability::{FailedCas, Nil, Violation};
 use serde_json::{Value as Json, json};
 
 use crate::output::sanitize;
@@ -180,9 +180,9 @@ fn value_json(value: &Value) -> Json {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::history::{Keys, read};
-    use netsplit_core::summary::CheckOutcome;
-    use netsplit_core::verdicts::linearizability::{Options, check};
+    use netsplit_base::summary::CheckOutcome;
+    use netsplit_checker::history::{Keys, read};
+    use netsplit_checker::verdicts::linearizability::{Options, check};
 
     fn check_history(lines: &str, options: Options) -> CheckedKeys {
         let history = read(lines.as_bytes()).unwrap();

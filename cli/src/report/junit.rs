@@ -1,6 +1,6 @@
 //! `JUnit` XML, which CI servers show as test results. The XML contains a failure or an error if and only if `run` exits with 1.
 
-use netsplit_core::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
+use netsplit_base::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 
 use super::Report;
@@ -62,7 +62,7 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
     let is_objective = summary
         .objectives
         .iter()
-        .any(|slo| netsplit_core::internal::base::names_verdict(&slo.want, &verdict.id));
+        .any(|slo| netsplit_base::result_names::names_verdict(&slo.want, &verdict.id));
     let outcome_label = match verdict.holds {
         CheckOutcome::No if !is_objective => "Failed",
         CheckOutcome::Undecided if !is_objective => "Inconclusive",

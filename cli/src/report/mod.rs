@@ -15,13 +15,14 @@ pub(crate) use text::{failed_slos_text, text_report};
 
 use std::fmt::Write as _;
 
-use netsplit_core::experiment::Run;
-use netsplit_core::internal::analysis::{Answer, Diagnosis, Fix, Impact};
-use netsplit_core::internal::formats::impact_paragraph;
-use netsplit_core::recording::Digest;
-use netsplit_core::run_export::markdown_text;
-use netsplit_core::scenario::Scenario;
-use netsplit_core::summary::Summary;
+use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis};
+use netsplit_analysis::diagnosis::fix::words::Fix;
+use netsplit_analysis::diagnosis::review::Impact;
+use netsplit_base::summary::Summary;
+use netsplit_engine::recording::Digest;
+use netsplit_formats::run_export::{impact_paragraph, markdown_text};
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Scenario;
 
 /// Ends an answer whose search ran out of its budget.
 const STOPPED_EARLY: &str = "The search stopped at its limit. `netsplit lint` searches further.";
@@ -94,5 +95,5 @@ pub(crate) fn markdown_report(report: &Report) -> String {
             }
         }
     }
-    netsplit_core::run_export::report(&report.title, report.seed, &report.summary, &answers)
+    netsplit_formats::run_export::report(&report.title, report.seed, &report.summary, &answers)
 }

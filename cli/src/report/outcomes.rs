@@ -1,6 +1,6 @@
 //! Defines the outcome columns of the routes table.
 
-use netsplit_core::vocabulary::Outcome;
+use netsplit_engine::vocabulary::Outcome;
 
 use crate::table::Table;
 

@@ -1,10 +1,10 @@
 //! The tables that `--verbose` adds to the report of a run.
 
-use netsplit_core::experiment::Run;
-use netsplit_core::internal::session::outcome_word;
-use netsplit_core::summary::{CheckOutcome, Evidence, Metric, RouteSummary, Summary, Verdict};
-use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
+use netsplit_base::summary::{CheckOutcome, Evidence, Metric, RouteSummary, Summary, Verdict};
+use netsplit_base::unit::Unit;
+use netsplit_engine::vocabulary::{NO_REQUEST, Outcome};
+use netsplit_scenario::runner::Run;
+use netsplit_session::session::checks::outcome_word;
 
 use super::outcomes::format_legend;
 use crate::output::sanitize_line;
@@ -163,7 +163,7 @@ fn incident_cost_note(summary: &Summary) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_core::topology::ProcessShape;
+    use netsplit_base::topology::ProcessShape;
 
     #[test]
     fn evidence_names_the_time_and_the_processes() {

@@ -1,11 +1,12 @@
 //! The short report of a run: its key metrics, each SLO with its answer, and the result.
 
-use netsplit_core::internal::analysis::Answer;
-use netsplit_core::internal::base::{Caveat, CaveatCode, names_verdict};
-use netsplit_core::internal::scenario::bound_prefix;
-use netsplit_core::internal::session::outcome_word;
-use netsplit_core::params::counted;
-use netsplit_core::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
+use netsplit_analysis::diagnosis::answer::Answer;
+use netsplit_base::caveat::{Caveat, CaveatCode};
+use netsplit_base::params::counted;
+use netsplit_base::result_names::names_verdict;
+use netsplit_base::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
+use netsplit_scenario::censoring::bound_prefix;
+use netsplit_session::session::checks::outcome_word;
 
 use super::Report;
 use super::tables::format_value;

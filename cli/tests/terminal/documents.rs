@@ -264,7 +264,7 @@ fn render_writes_a_poster_whose_name_changes_with_the_run() {
     let poster = read_poster(&format!("{}.narrow.svg", poster_names()[0]));
     let far_run =
         netsplit(&["run", &scenario_path, "--set", "global.latency=200ms", "--json"]).json();
-    let p50 = netsplit_core::unit::Unit::Seconds.print(far_run["summary"]["p50"].as_f64().unwrap());
+    let p50 = netsplit_base::unit::Unit::Seconds.print(far_run["summary"]["p50"].as_f64().unwrap());
     for part in [">Near<", ">Far<", &p50, "@keyframes"] {
         assert!(poster.contains(part), "{part}");
     }

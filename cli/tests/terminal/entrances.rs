@@ -1,6 +1,6 @@
 //! Each text of `tests/entrances.jsonl` gives one result as a file, as standard input and in the library. The browser suite `carry` adds the page's entrances.
 
-use netsplit_core::input;
+use netsplit_formats::input;
 use serde_json::Value;
 
 use crate::harness::{netsplit, run_with_stdin, small_scenario, write_temp_file};

@@ -1,6 +1,7 @@
 //! `labs`, `schema`, `digest` and the help.
 
-use netsplit_core::{presets, products};
+use netsplit_interop::products;
+use netsplit_labs::presets;
 
 use crate::harness::{netsplit, run_with_stdin, small_scenario};
 

@@ -1,7 +1,7 @@
 //! The format on one page is right, and the forms of first drafts mean their regular forms.
 
-use netsplit_core::input::{scenario, scenario_json, update_source};
-use netsplit_core::scenario::{read_json, schema, strict_json};
+use netsplit_formats::input::{scenario, scenario_json, update_source};
+use netsplit_scenario::scenario::{read_json, schema, strict_json};
 use serde_json::Value;
 
 use crate::harness::run_with_stdin;
@@ -68,8 +68,8 @@ fn the_examples_pass_and_each_listed_slo_applies_to_one() {
         let is_decided = |example: &&str| {
             let mut document = scenario(example).expect(example);
             document.set("slos", Value::from([slo])).expect(slo);
-            netsplit_core::experiment::run(&document, 1).is_ok_and(|run| {
-                run.summary.outcome() != netsplit_core::summary::CheckOutcome::Undecided
+            netsplit_scenario::runner::run(&document, 1).is_ok_and(|run| {
+                run.summary.outcome() != netsplit_base::summary::CheckOutcome::Undecided
             })
         };
         assert!(examples().iter().any(is_decided), "{slo}");

@@ -1,7 +1,7 @@
 //! A picture shows its screen and leads back to it, and a saved answer opens.
 
-use netsplit_core::internal::formats::{MAX_PICTURE_BYTES, link_in_picture, png_with_link};
-use netsplit_core::presets;
+use netsplit_formats::picture_link::{MAX_PICTURE_BYTES, link_in_picture, png_with_link};
+use netsplit_labs::presets;
 use rayon::prelude::*;
 
 use crate::harness::{

@@ -1,6 +1,6 @@
 //! Invalid input gives exit code 2, a one-sentence error, and nothing on standard output.
 
-use netsplit_core::link::pack;
+use netsplit_labs::link::pack;
 use serde_json::{Value, json};
 
 use crate::harness::{

@@ -17,7 +17,7 @@
 //!
 //! ```
 //! use netsplit_analysis::experiment::seeds::{Design, compare};
-//! use netsplit_model::presets;
+//! use netsplit_labs::presets;
 //!
 //! let document = presets::named("start")?.document();
 //! let baseline = Design::new(&document)?;
@@ -33,12 +33,10 @@
 // `forbid` stops any module from overriding the determinism lints in `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-mod diagnosis;
-mod distinct;
+pub mod diagnosis;
+pub mod distinct;
 
 pub mod experiment;
 pub mod guidance;
-#[doc(hidden)]
-pub mod internal;
 pub mod validation;
 pub mod views;

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use crate::internal::{SortedMap, SortedSet};
+use crate::collections::{SortedMap, SortedSet};
 use crate::time::Instant;
 
 /// Packs time intervals into lanes (chart rows) without overlap. Each interval gets the lowest free lane, and each group of intervals has its

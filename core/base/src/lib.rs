@@ -29,18 +29,16 @@
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-mod caveat;
-mod collections;
-mod csv;
+pub mod caveat;
+pub mod collections;
+pub mod csv;
 pub mod frame;
-#[doc(hidden)]
-pub mod internal;
-mod lanes;
+pub mod lanes;
 pub mod machine;
 pub mod panel;
 pub mod params;
 pub mod random;
-mod result_names;
+pub mod result_names;
 pub mod sort;
 pub mod status;
 pub mod summary;

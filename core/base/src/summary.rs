@@ -307,7 +307,7 @@ impl Summary {
     pub fn violated(&self) -> impl Iterator<Item = &str> {
         let failed_slos = self.objectives.iter().filter(|slo| slo.holds == CheckOutcome::No);
         let is_slo = |id: &str| {
-            self.objectives.iter().any(|slo| crate::internal::names_verdict(&slo.want, id))
+            self.objectives.iter().any(|slo| crate::result_names::names_verdict(&slo.want, id))
         };
         let failed_verdicts =
             self.verdicts.iter().filter(|verdict| verdict.holds == CheckOutcome::No);

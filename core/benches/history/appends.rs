@@ -1,6 +1,6 @@
 //! Generates a serializable list-append history as JSON Lines. Each transaction takes effect atomically.
 
-use netsplit_core::random::Purpose;
+use netsplit_base::random::Purpose;
 
 use super::{Timing, draw};
 

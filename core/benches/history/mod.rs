@@ -2,7 +2,7 @@
 
 pub(crate) mod appends;
 
-use netsplit_core::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
+use netsplit_base::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
 
 /// The timing of a client's operation, which takes effect between its invocation and its completion.
 struct Timing {

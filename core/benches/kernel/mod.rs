@@ -1,10 +1,10 @@
 //! The kernel alone, on a queue that every simulation library can run.
 
-use netsplit_core::kernel::{Class, Queue};
-use netsplit_core::random::{Distribution, DrawKey, Entity, Purpose, Rng, Sampler, Seed};
-use netsplit_core::simulation::Event;
-use netsplit_core::time::{Instant, Span};
-use netsplit_core::traffic::{
+use netsplit_base::random::{Distribution, DrawKey, Entity, Purpose, Rng, Sampler, Seed};
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::kernel::{Class, Queue};
+use netsplit_engine::simulation::Event;
+use netsplit_machines::traffic::{
     Admission, Dequeued, InterarrivalTimes, PoolSettings, QueueDiscipline, ThreadPool,
 };
 

@@ -2,12 +2,12 @@
 
 use std::collections::VecDeque;
 
-use netsplit_core::consensus::raft::{
+use netsplit_base::machine::Output;
+use netsplit_base::time::Instant;
+use netsplit_machines::consensus::raft::{
     Durable, Effects, Input, Members, Parameters, Raft, RaftMessage, Role, Timer,
 };
-use netsplit_core::consensus::{ClientCommand, ClientReply, StateMachine};
-use netsplit_core::machine::Output;
-use netsplit_core::time::Instant;
+use netsplit_machines::consensus::{ClientCommand, ClientReply, StateMachine};
 
 /// A group of replicas, the first of which leads.
 pub(crate) struct Group<C, S: StateMachine<C>> {

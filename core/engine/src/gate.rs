@@ -25,8 +25,7 @@ use crate::vocabulary::{BreakerState, Cause, EndpointChange, Feedback, Outcome};
 pub const GATES: usize = 4;
 
 /// Index of the bulkhead among the gates (admission control policies) of a call.
-#[doc(hidden)]
-pub const BULKHEAD: usize = 1;
+pub(crate) const BULKHEAD: usize = 1;
 
 /// Index of the circuit breaker among the gates (admission control policies) of a call.
 pub(crate) const BREAKER_GATE: usize = 2;
@@ -98,7 +97,6 @@ pub struct Connection {
 }
 
 /// The result of load balancing among the instances that are below their concurrency limit.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Assignment {
     /// The attempt must use this instance, which may be at its limit.
@@ -164,7 +162,6 @@ pub trait Gate {
     fn connected(&mut self, _: Connection, _open: bool, _: &mut dyn Caller) {}
 
     /// Like [`Self::connected`], for a connection attempt that got no response in time.
-    #[doc(hidden)]
     fn connect_timed_out(&mut self, connection: Connection, run: &mut dyn Caller) {
         self.connected(connection, false, run);
     }
@@ -178,7 +175,6 @@ pub trait Gate {
     fn disconnected(&mut self, _: CallId, _: &mut dyn Caller) {}
 
     /// The instances that load balancing should skip because their connections are broken, in ascending order.
-    #[doc(hidden)]
     fn broken(&self) -> Vec<u32> {
         Vec::new()
     }

@@ -11,7 +11,7 @@
 //! | [`recording`] | the output: trace, requests, observations, time series and digest |
 //! | [`observer`] | the types that declare metrics, verdicts and charts |
 //!
-//! This crate does not know the scenario format. `netsplit-model` defines the node kinds and builds the plans.
+//! This crate does not know the scenario format. `netsplit-scenario` defines the node kinds and builds the plans.
 //!
 //! # Design notes
 //!
@@ -48,8 +48,6 @@
 
 pub mod driver;
 pub mod gate;
-#[doc(hidden)]
-pub mod internal;
 pub mod kernel;
 pub mod observer;
 pub mod packet;
@@ -60,7 +58,7 @@ pub mod protocols;
 pub mod recording;
 pub mod simulation;
 pub mod vocabulary;
-mod write_values;
+pub mod write_values;
 
 /// The engine version. It increases whenever a change may make the same scenario and seed produce a different recording.
 pub const ENGINE: &str = "9";

@@ -235,7 +235,6 @@ pub struct Request {
 
 impl Request {
     /// Creates an untraced read that belongs to no call or client request, as a template for probes, replica jobs and handshakes.
-    #[doc(hidden)]
     pub fn internal(fortune: RandomKey) -> Self {
         Self {
             fortune,
@@ -353,7 +352,7 @@ pub struct RemainingDeadline(u16);
 
 impl RemainingDeadline {
     /// No deadline is propagated.
-    pub const UNSAID: Self = Self(u16::MAX);
+    pub(crate) const UNSAID: Self = Self(u16::MAX);
 
     /// Bits of the mantissa.
     const MANTISSA_BITS: u32 = 11;

@@ -92,7 +92,7 @@ enum Tag {
 
 impl PayloadTag {
     /// The tag of a plain value.
-    pub const VALUE: Self = Self(Tag::Value);
+    pub(crate) const VALUE: Self = Self(Tag::Value);
 
     pub(crate) const VERSIONED: Self = Self(Tag::Versioned);
 
@@ -281,7 +281,7 @@ impl Request {
 
     /// The operation and payload of the downstream calls made while handling this request. Calls made for an event are writes.
     #[inline]
-    pub fn forwarded(&self) -> (Verb, Payload) {
+    pub(crate) fn forwarded(&self) -> (Verb, Payload) {
         match self.verb {
             Verb::Read | Verb::Write | Verb::CompareAndSet => (self.verb, self.payload()),
             Verb::Event => (Verb::Write, Payload::Value(self.written())),
@@ -293,7 +293,6 @@ impl Request {
 ///
 /// All messages from a coordinator to a database have the type `two_phase::Order<PreparedTransaction>`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[doc(hidden)]
 pub struct PreparedTransaction {
     /// Index of the transaction among those of the database.
     pub transaction: u32,

@@ -7,7 +7,7 @@
 //!
 //! Each payload type gets its table on first use, so a new protocol registers nothing here.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use std::any::{Any, TypeId};
 use std::rc::Rc;
 
@@ -99,7 +99,6 @@ impl PayloadStore {
 
     /// Storage shared by all processes of a node, for data that their messages refer to by id. Created on first use; always use the
     /// same `T` for a node.
-    #[doc(hidden)]
     pub fn shared<T: Default + 'static>(&mut self, node: u16) -> Rc<T> {
         let entry = self.shared_storage.entry(node);
         let storage = entry.or_insert_with(|| Rc::new(T::default()));

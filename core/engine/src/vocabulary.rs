@@ -6,7 +6,7 @@ mod decrees;
 mod deployments;
 mod events;
 mod groups;
-pub(crate) mod stable_ids;
+pub mod stable_ids;
 mod transactions;
 mod verbs;
 
@@ -61,7 +61,6 @@ mod reports;
 pub use breakers::{BreakerState, Cause, Feedback};
 pub use connections::{ConnectionChange, CrashCause, EndpointChange, StartupChange};
 pub use health::HealthChange;
-pub use netsplit_base::status::Status;
 pub use outcomes::Outcome;
 pub use reports::{ReplicaRole, ReportName};
 
@@ -190,9 +189,9 @@ impl RequestKind {
     /// The reserved type of a connection handshake.
     pub const CONNECTION: Self = Self(u8::MAX);
     /// The reserved request type of a read that a replica serves for a quorum coordinator.
-    pub const REPLICA_READ: Self = Self(240);
+    pub(crate) const REPLICA_READ: Self = Self(240);
     /// The reserved type of a replicated write that a replica applies.
-    pub const REPLICA_WRITE: Self = Self(241);
+    pub(crate) const REPLICA_WRITE: Self = Self(241);
 
     /// The reserved type of an HTTP health check or probe.
     pub const HEALTH_CHECK: Self = Self(u8::MAX - 1);
@@ -527,7 +526,7 @@ pub enum Observed {
 
 impl Observed {
     /// True if the observation can be derived from the rest of the recording, so digests omit it.
-    pub const fn is_derived(&self) -> bool {
+    pub(crate) const fn is_derived(&self) -> bool {
         matches!(self, Self::Repeated { .. })
     }
 

@@ -1,4 +1,4 @@
-//! Netsplit's own text formats, which the web page also uses. Their public API is exposed through `netsplit-interop`.
+//! Netsplit's own text formats, which the web page also uses.
 
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
@@ -9,8 +9,6 @@ mod sample;
 
 pub mod block;
 pub mod input;
-#[doc(hidden)]
-pub mod internal;
-mod picture_link;
-mod reader;
+pub mod picture_link;
+pub mod reader;
 pub mod run_export;

@@ -6,7 +6,7 @@ use std::io::Read as _;
 
 use flate2::Crc;
 use flate2::read::ZlibDecoder;
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
 use netsplit_scenario::scenario::LONGEST;
 use quick_xml::Reader;
 use quick_xml::escape::escape;

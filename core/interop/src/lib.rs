@@ -5,9 +5,6 @@
 //! | [`config_import`], [`config_export`] | product configuration to and from call policies |
 //! | [`latency_import`] | measured latencies to distributions |
 //! | [`system_import`] | traces and manifests to a scenario |
-//! | [`run_export`] | a run as a Jepsen history, Perfetto trace, Mermaid diagram, time series or report |
-//! | [`block`] | a `netsplit` block of a document to a link and its expectations |
-//! | [`input`] | text decoding and YAML, for all readers |
 //! | [`products`] | the default call policies and node settings of products |
 //!
 //! Converters take and return text, and report the settings that they cannot translate. This crate does not access files, the network or any user
@@ -36,13 +33,8 @@ mod shared_data;
 
 pub mod config_export;
 pub mod config_import;
-#[doc(hidden)]
-pub mod internal;
 pub mod latency_import;
 mod policy_names;
 mod product_keys;
 pub mod products;
 pub mod system_import;
-
-#[doc(inline)]
-pub use netsplit_formats::{block, input, run_export};

@@ -2,9 +2,9 @@
 //! product's version and lists what is not modelled.
 
 use netsplit_base::params::{Field, Issue, Issues, Path, declare};
-use netsplit_formats::internal::yaml;
+use netsplit_formats::input::yaml;
 use netsplit_scenario::editing::{apply, change};
-use netsplit_scenario::internal::inherit_lab;
+use netsplit_scenario::scenario::built_in::inherit_lab;
 use netsplit_scenario::scenario::{Call, Document, canonical_path, read_json};
 use serde_json::{Map, Value};
 
@@ -183,7 +183,7 @@ impl Policy {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_model::presets;
+    use netsplit_labs::presets;
     use netsplit_scenario::editing::apply;
     use netsplit_scenario::runner;
     use netsplit_scenario::scenario::parameters;

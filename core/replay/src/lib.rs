@@ -1,4 +1,4 @@
-//! The state of a Netsplit run at any instant. `netsplit-model` is the API of this crate.
+//! The state of a Netsplit run at any instant.
 //!
 //! Nothing here can change a result, so it is compiled apart from the model.
 
@@ -6,6 +6,4 @@
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 pub mod figures;
-#[doc(hidden)]
-pub mod internal;
 pub mod replay;

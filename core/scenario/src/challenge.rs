@@ -65,7 +65,6 @@ impl Document {
     ///
     /// # Errors
     /// Each locked setting that differs, or each value outside its limits.
-    #[doc(hidden)]
     pub fn check_solution(&self, solution: &Self) -> Result<(), Issues> {
         let Some(challenge) = self.challenge() else {
             return Ok(());
@@ -80,7 +79,6 @@ impl Document {
 
     /// The part of a challenge's (design exercise's) JSON that solutions must leave unchanged; `None` if the scenario is not a valid
     /// challenge.
-    #[doc(hidden)]
     pub fn locked_part(&self) -> Option<Value> {
         locked_part(self, &self.challenge()?.editable, None).ok()
     }

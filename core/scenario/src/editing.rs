@@ -1,6 +1,6 @@
 //! Applies settings, as `--set` and the sliders do.
 
-pub(crate) mod parts;
+pub mod parts;
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Netsplit scenarios: node kinds, call policies, the planner, metrics and verdicts. `netsplit-model` is the API of this crate.
+//! Netsplit scenarios: node kinds, call policies, the planner, metrics and verdicts.
 //!
 //! The modules follow the data flow, and each imports only from those after it:
 //!
@@ -21,21 +21,18 @@
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-#[doc(hidden)]
 pub mod assumptions;
-mod cause;
-mod censoring;
-mod challenge;
+pub mod cause;
+pub mod censoring;
+pub mod challenge;
 pub mod editing;
 pub mod evaluation;
-#[doc(hidden)]
-pub mod internal;
 pub mod node_kinds;
 pub mod planner;
 pub mod policies;
-mod results;
+pub mod results;
 pub mod runner;
 pub mod scenario;
-mod sentence;
+pub mod sentence;
 pub mod stores;
 mod violations;

@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::Verdict;
 use netsplit_engine::observer::{Derived, EvaluationContext, VerdictDefinition};
 

@@ -4,10 +4,8 @@
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 pub mod editor;
-mod finding;
-#[doc(hidden)]
-pub mod internal;
-mod message_fault;
-mod race;
-mod screen;
+pub mod finding;
+pub mod message_fault;
+pub mod race;
+pub mod screen;
 pub mod session;

@@ -2,7 +2,7 @@
 
 use netsplit_base::summary::{Chart, Line, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_session::internal::Plot;
+use netsplit_session::screen::plot::Plot;
 
 use super::trace::polyline_path;
 use super::value_range::{Series, ValueRange, format_axis_value};

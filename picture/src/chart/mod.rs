@@ -1,6 +1,6 @@
 //! Time series charts: lines, areas or stacks, with faults and the cursor.
 
-pub(crate) mod bounded;
+pub mod bounded;
 mod distribution;
 mod frontier;
 mod legend;
@@ -9,7 +9,7 @@ mod scale;
 mod sweep;
 mod table;
 mod trace;
-pub(crate) mod value_range;
+pub mod value_range;
 
 use std::fmt::Write as _;
 

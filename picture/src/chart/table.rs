@@ -1,6 +1,6 @@
 //! Chart data as a formatted table or as CSV.
 
-use netsplit_base::internal::csv_cell as cell;
+use netsplit_base::csv::csv_cell as cell;
 use netsplit_base::summary::Chart;
 use netsplit_base::unit::Unit;
 

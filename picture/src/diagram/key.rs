@@ -1,6 +1,6 @@
 //! The diagram's legend.
 
-use netsplit_replay::internal::drawing::{Style, Wire};
+use netsplit_replay::figures::drawing::{Style, Wire};
 
 use crate::curve::{Curve, s_curve};
 use crate::figure::canvas::Canvas;

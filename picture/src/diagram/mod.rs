@@ -11,8 +11,11 @@ pub use key::key;
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
-use netsplit_replay::internal::drawing::{Drawing, Tag};
-use netsplit_replay::internal::{Architecture, Blueprint, Highlight};
+use netsplit_replay::figures::architecture::blueprint::Blueprint;
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_replay::figures::architecture::snapshot::Architecture;
+use netsplit_replay::figures::drawing::Drawing;
+use netsplit_replay::figures::tags::Tag;
 
 use crate::figure::canvas::{Layer, Paint};
 use crate::figure::{Painting, paint_cards};
@@ -51,7 +54,6 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
 }
 
 /// The arrangement of a topology, which draws any frame of its runs.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct Diagram {
     topology: Topology,
@@ -60,7 +62,6 @@ pub struct Diagram {
 }
 
 /// A scene with the places of its nodes.
-#[doc(hidden)]
 #[derive(Clone, PartialEq, Debug)]
 pub struct Drawn {
     /// The picture.
@@ -78,7 +79,7 @@ impl Diagram {
     }
 
     /// Arranges a topology with the labels of its design and the values of its parts' sliders.
-    pub(crate) fn of_design(topology: Topology, blueprint: Blueprint, tags: Vec<Tag>) -> Self {
+    pub fn of_design(topology: Topology, blueprint: Blueprint, tags: Vec<Tag>) -> Self {
         Self {
             architecture: Architecture::of(&topology, blueprint, tags),
             topology,
@@ -86,7 +87,8 @@ impl Diagram {
         }
     }
 
-    pub(crate) fn seats(&self, sheet: &Sheet) -> Seats {
+    /// The columns and rows that the nodes of a diagram have on a canvas.
+    pub fn seats(&self, sheet: &Sheet) -> Seats {
         let drawing =
             self.architecture.drawing(&self.topology, &Frame::default(), None, Highlight::NONE);
         let (drawing, placement) = sheet.place(&drawing);
@@ -99,7 +101,7 @@ impl Diagram {
     }
 
     /// Like [`Self::draw`], and shows the diagnosis of the frame's run. `adjust` may change the drawing before its layout.
-    pub(crate) fn draw_highlighted(
+    pub fn draw_highlighted(
         &self,
         sheet: &Sheet,
         frame: &Frame,

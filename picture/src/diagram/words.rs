@@ -5,7 +5,7 @@ use netsplit_base::params::counted;
 use netsplit_base::status::Status;
 use netsplit_base::topology::{NodeShape, RouteShape, Topology};
 use netsplit_base::unit::Unit;
-use netsplit_replay::internal::drawing::Drawing;
+use netsplit_replay::figures::drawing::Drawing;
 
 use crate::number::percent;
 use crate::scene::{Element, Scene};

@@ -1,6 +1,7 @@
 //! Draws the number of each beat beside the mark that it names.
 
-use netsplit_replay::internal::drawing::{Drawing, Mark};
+use netsplit_replay::figures::beats::Mark;
+use netsplit_replay::figures::drawing::Drawing;
 
 use super::canvas::{Canvas, Layer, Paint};
 use super::text::Font;

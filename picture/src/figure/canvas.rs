@@ -2,7 +2,8 @@
 
 use std::f64::consts::TAU;
 
-use netsplit_replay::internal::drawing::{Prominence, Style};
+use netsplit_replay::figures::beats::Prominence;
+use netsplit_replay::figures::drawing::Style;
 
 use super::targets::ClickTargets;
 use crate::geometry::{Point, Rect};

@@ -1,6 +1,6 @@
 //! Draws one card: its name and state above its content, and notes below. A low card has them side by side.
 
-use netsplit_replay::internal::drawing::{Card, Content, Label, Row, Stop, Style, Token};
+use netsplit_replay::figures::drawing::{Card, Content, Label, Row, Stop, Style, Token};
 
 use super::canvas::{Canvas, Paint, Path};
 use super::replicas;

@@ -1,6 +1,7 @@
 //! Keeps lines from crossing labels.
 
-use netsplit_replay::internal::drawing::{Prominence, Style};
+use netsplit_replay::figures::beats::Prominence;
+use netsplit_replay::figures::drawing::Style;
 
 use super::canvas::{Canvas, Paint};
 use crate::geometry::{Point, Rect};

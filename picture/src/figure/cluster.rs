@@ -2,7 +2,8 @@
 //!
 //! All wires lie inside the ellipse and all captions outside. A position depends only on the numbers of servers and clients.
 
-use netsplit_replay::internal::drawing::{Card, Drawing, Label, Prominence, Style, Token};
+use netsplit_replay::figures::beats::Prominence;
+use netsplit_replay::figures::drawing::{Card, Drawing, Label, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint, Path, on_circle};
 use super::markers::{self, Marker};

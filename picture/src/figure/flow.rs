@@ -1,7 +1,8 @@
 //! Draws cards, the wires between them, and the requests on their way.
 
+use netsplit_replay::figures::beats::Prominence;
+use netsplit_replay::figures::drawing::{Content, Drawing, Stop, Token, Wire};
 use netsplit_replay::figures::ring::Ring;
-use netsplit_replay::internal::drawing::{Content, Drawing, Prominence, Stop, Token, Wire};
 
 use super::canvas::{Canvas, Layer};
 use super::card::CardLayout;

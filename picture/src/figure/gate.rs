@@ -1,6 +1,7 @@
 //! Draws a gate (a circuit breaker, limit or pool): a bar across its wire, and beside it as much of its name, states and gauges as the wires leave room for.
 
-use netsplit_replay::internal::drawing::{Gate, Label, Prominence, Style};
+use netsplit_replay::figures::beats::Prominence;
+use netsplit_replay::figures::drawing::{Gate, Label, Style};
 
 use super::canvas::{Canvas, Paint, Path};
 use super::text;

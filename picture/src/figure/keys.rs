@@ -1,7 +1,7 @@
 //! Draws the key space of a shard router: which shard owns which keys, before and after a rebalancing.
 
+use netsplit_replay::figures::drawing::{Label, Style};
 use netsplit_replay::figures::ring::{KeyRange, Layout, Ring};
-use netsplit_replay::internal::drawing::{Label, Style};
 
 use super::canvas::{Canvas, Paint, Path, on_circle};
 use crate::geometry::Rect;

@@ -1,6 +1,6 @@
 //! Draws replicated logs. An entry has the colour of its term, and a dashed outline until it is committed.
 
-use netsplit_replay::internal::drawing::{Card, Label, LogTable, Row, Style};
+use netsplit_replay::figures::drawing::{Card, Label, LogTable, Row, Style};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::text;

@@ -1,6 +1,7 @@
 //! Draws the markers of requests and messages, and their labels.
 
-use netsplit_replay::internal::drawing::{Label, Prominence, Style, Token};
+use netsplit_replay::figures::beats::Prominence;
+use netsplit_replay::figures::drawing::{Label, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint};
 use super::symbols::{self, SIDES};

@@ -23,9 +23,10 @@ pub(crate) mod targets;
 pub(crate) mod text;
 pub(crate) mod wires;
 
-use netsplit_replay::figures::{Detail, Figure};
-use netsplit_replay::internal::drawing::{self, Style};
+use netsplit_replay::figures::drawing::Style;
+use netsplit_replay::figures::{Detail, Figure, drawing};
 
+use crate::diagram::Drawn;
 use crate::geometry::Rect;
 use crate::layout::Sheet;
 use crate::scene::Scene;
@@ -51,6 +52,12 @@ pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
 /// `db/2` or `db/1->db/2`. The button over a message has a `data-message` attribute instead.
 pub fn draw_interactive(figure: &Figure, width: f64, height: f64) -> Scene {
     draw_on(figure, &Sheet::fixed((width, height), &[]), true).0
+}
+
+/// Draws a figure on a sheet, with buttons if `is_interactive`.
+pub fn draw_figure(figure: &Figure, sheet: &Sheet, is_interactive: bool) -> Drawn {
+    let (scene, subject) = draw_on(figure, sheet, is_interactive);
+    Drawn { scene, nodes: Vec::new(), subject }
 }
 
 /// Draws a figure on a sheet. Also returns the box of the card that its callout is about.
@@ -114,7 +121,7 @@ fn without_traffic(figure: &Figure, is_interactive: bool) -> Option<drawing::Dra
 }
 
 /// The names in a figure that have a colour, each with its CSS class, such as `("App 2", "f-text-bad")`. Longer names come first.
-pub(crate) fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
+pub fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
     let drawing = drawing::of(figure);
     let replicas = drawing.cards.iter().flat_map(|card| &card.design.replicas);
     let replicas =

@@ -1,7 +1,7 @@
 //! Draws where cards are: in regions and zones, and on the sides of a network partition.
 
-use netsplit_replay::internal::drawing::{Drawing, Label, Style};
-use netsplit_scenario::internal::region_title;
+use netsplit_replay::figures::drawing::{Drawing, Label, Style};
+use netsplit_scenario::scenario::phrase::region_title;
 
 use super::canvas::{Canvas, Layer, Paint};
 use super::symbols;

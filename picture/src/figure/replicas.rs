@@ -1,6 +1,6 @@
 //! The replicas within a card: a chip for each, in the colour of its health, and a box around those of each zone.
 
-use netsplit_replay::internal::drawing::{Card, Label, Row, Style};
+use netsplit_replay::figures::drawing::{Card, Label, Row, Style};
 
 use super::canvas::{Canvas, Paint, Path};
 use super::rows::{Grid, draw_chip};

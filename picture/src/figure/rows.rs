@@ -1,6 +1,6 @@
 //! The content of a card: queues and threads as dots, and chips for outcomes, replicas and log entries.
 
-use netsplit_replay::internal::drawing::{Card, Content, Label, Row, Style};
+use netsplit_replay::figures::drawing::{Card, Content, Label, Row, Style};
 
 use super::canvas::{Canvas, Paint, Path};
 use super::{symbols, text};

@@ -1,6 +1,6 @@
 //! Symbols for requests and their outcomes. Each style has a symbol, so no meaning relies on colour alone.
 
-use netsplit_replay::internal::drawing::{Label, Style};
+use netsplit_replay::figures::drawing::{Label, Style};
 
 use super::canvas::{Canvas, Paint, Path};
 use crate::geometry::{Point, Rect};

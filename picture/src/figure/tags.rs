@@ -1,6 +1,7 @@
 //! Draws the values of a part's sliders as a pill on its card or wire.
 
-use netsplit_replay::internal::drawing::{Drawing, Style, Tag};
+use netsplit_replay::figures::drawing::{Drawing, Style};
+use netsplit_replay::figures::tags::Tag;
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::text::{Font, color_class};

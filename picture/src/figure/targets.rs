@@ -1,6 +1,6 @@
 //! The buttons over the processes, connections and messages of a figure.
 
-use netsplit_replay::internal::drawing::Message;
+use netsplit_replay::figures::message::Message;
 
 use crate::geometry::{Point, Rect};
 use crate::scene::{Element, Group, Shape};

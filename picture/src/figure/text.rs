@@ -1,7 +1,8 @@
 //! The text of a figure. A label is drawn only if it covers no other label and the figure is within its word limit.
 
 use netsplit_base::params::capitalize;
-use netsplit_replay::internal::drawing::{Drawing, Label, Prominence, Style};
+use netsplit_replay::figures::beats::Prominence;
+use netsplit_replay::figures::drawing::{Drawing, Label, Style};
 
 use super::canvas::{Canvas, Layer, NARROW_WIDTH, Paint, Path, snap_to_half_pixel};
 use crate::geometry::{Point, Rect};

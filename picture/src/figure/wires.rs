@@ -1,7 +1,8 @@
 //! Draws the wires between cards: calls as lines, events as dashes, and each with an arrow towards its callee.
 
 use netsplit_base::sort;
-use netsplit_replay::internal::drawing::{Drawing, Emphasis, Prominence, Style, Wire};
+use netsplit_replay::figures::beats::Prominence;
+use netsplit_replay::figures::drawing::{Drawing, Emphasis, Style, Wire};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::card::CardLayout;

@@ -6,7 +6,8 @@
 use std::iter::repeat;
 
 use netsplit_base::sort;
-use netsplit_replay::internal::drawing::{Drawing, Emphasis, Involvement};
+use netsplit_replay::figures::design::Involvement;
+use netsplit_replay::figures::drawing::{Drawing, Emphasis};
 
 use super::demand::{CARD_GAP, FLAT_HEIGHT, Flex, ONE_ROW_HEIGHT, distribute, wanted_size};
 use super::grid::{Grid, ZoneSpan};

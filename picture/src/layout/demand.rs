@@ -2,7 +2,7 @@
 //!
 //! A cell's demand leaves out queues, threads and faults, so that nodes keep their places. A card that wants more borrows from its neighbours.
 
-use netsplit_replay::internal::drawing::{Card, Cell, Content, GateRoom, Row, Style};
+use netsplit_replay::figures::drawing::{Card, Cell, Content, GateRoom, Row, Style};
 
 use crate::figure::card::ICON_WIDTH_EMS;
 use crate::figure::{replicas, rows};

@@ -2,7 +2,9 @@
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::{NodeShape, Topology};
-use netsplit_replay::internal::{Architecture, Blueprint, Highlight};
+use netsplit_replay::figures::architecture::blueprint::Blueprint;
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_replay::figures::architecture::snapshot::Architecture;
 
 use super::seats::Seats;
 use super::{

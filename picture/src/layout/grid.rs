@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use netsplit_replay::internal::drawing::{Drawing, GateRoom};
+use netsplit_replay::figures::drawing::{Drawing, GateRoom};
 
 use super::demand::{self, CARD_GAP, Flex};
 

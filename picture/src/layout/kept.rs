@@ -2,7 +2,7 @@
 //!
 //! A node whose card splits or gains compartments is resized in its place. The cards beside a new gate give up the room that it needs.
 
-use netsplit_replay::internal::drawing::{Card, Content, Drawing, GateRoom};
+use netsplit_replay::figures::drawing::{Card, Content, Drawing, GateRoom};
 
 use super::{Placement, demand};
 use crate::geometry::Rect;

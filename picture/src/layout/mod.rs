@@ -16,12 +16,12 @@
 mod align;
 mod demand;
 mod describe;
-pub(crate) mod design;
+pub mod design;
 mod grid;
 #[cfg(test)]
 mod growth;
 mod kept;
-pub(crate) mod seats;
+pub mod seats;
 mod sheet;
 mod tracks;
 
@@ -31,7 +31,6 @@ use crate::curve::Curve;
 use crate::geometry::{Point, Rect};
 
 pub(crate) use sheet::Placement;
-#[doc(hidden)]
 pub use sheet::Sheet;
 pub(crate) use tracks::Track;
 
@@ -147,17 +146,6 @@ impl Wire {
     }
 }
 
-impl ProcessArrangement {
-    /// The position of the node's only process; `None` unless there is exactly one process and
-    /// no zone box.
-    pub fn lone(&self) -> Option<&ProcessPosition> {
-        match self.seats.as_slice() {
-            [position] if self.zones.is_empty() => Some(position),
-            _ => None,
-        }
-    }
-}
-
 /// The area for the text label of an edge in the architecture diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Tag {
@@ -184,7 +172,7 @@ impl Layout {
     }
 
     /// Like [`Self::of`], with the `positions` of [`Self::for_canvas`].
-    pub fn with_positions(
+    pub(crate) fn with_positions(
         topology: &Topology,
         direction: Direction,
         positions: &[(String, [f64; 2])],
@@ -212,11 +200,5 @@ impl Layout {
             direction: Some(direction),
         };
         Self::on_sheet(topology, sheet)
-    }
-
-    /// Returns the layout as it is, because it has no empty space to trim.
-    #[must_use]
-    pub fn cropped(self, _width: f64) -> Self {
-        self
     }
 }

@@ -2,7 +2,7 @@
 
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
-use netsplit_replay::internal::drawing::Drawing;
+use netsplit_replay::figures::drawing::Drawing;
 
 use super::tracks::orient;
 use crate::geometry::{Point, Rect};

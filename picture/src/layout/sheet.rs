@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use netsplit_base::topology::Topology;
-use netsplit_replay::internal::drawing::Drawing;
+use netsplit_replay::figures::drawing::Drawing;
 
 use super::grid::Grid;
 use super::{Direction, design};

@@ -1,6 +1,6 @@
 //! The curves of the wires. They run straight through layers, and bend in the gaps between them.
 
-use netsplit_replay::internal::drawing::{Drawing, Wire};
+use netsplit_replay::figures::drawing::{Drawing, Wire};
 
 use super::Placement;
 use super::grid::Grid;

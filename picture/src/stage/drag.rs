@@ -1,11 +1,13 @@
 //! The pictures of a drag: one slider sweeps its range, and each value is a run of every side.
 
 use netsplit_base::params::{Issue, Issues, Kind};
-use netsplit_model::link::Link;
-use netsplit_replay::internal::Highlight;
+use netsplit_labs::link::Link;
+use netsplit_replay::figures::architecture::highlight::Highlight;
 use netsplit_scenario::editing::change;
 use netsplit_scenario::scenario::{ControlState, Widget};
-use netsplit_session::internal::{Callout, Scale, retimed_link};
+use netsplit_session::message_fault::opening::retimed_link;
+use netsplit_session::screen::Callout;
+use netsplit_session::session::scale::Scale;
 
 use super::band::{Band, Font, Line};
 use super::compose::Composition;

@@ -8,23 +8,27 @@
 //! | `band`, `compose` | set text, and arrange all parts as one SVG |
 
 pub(crate) mod band;
-pub(crate) mod compose;
-pub(crate) mod drag;
-pub(crate) mod panel;
-pub(crate) mod picture;
+pub mod compose;
+pub mod drag;
+pub mod panel;
+pub mod picture;
 pub(crate) mod results;
-pub(crate) mod value;
+pub mod value;
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_model::internal::{Pictures, View};
-use netsplit_model::link::Link;
-use netsplit_replay::internal::Highlight;
-use netsplit_scenario::internal::DIAGRAM;
+use netsplit_labs::link::Link;
+use netsplit_labs::view::{Pictures, View};
+use netsplit_replay::figures::architecture::highlight::Highlight;
 use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::DIAGRAM;
 use netsplit_scenario::scenario::{ControlState, parameters};
-use netsplit_session::internal::{
-    Callout, Clip, RaceKind, Screen, Venue, all_controls, design_of, named_controls,
-    opening_controls, raised_part_sliders,
+use netsplit_session::finding::clip::Clip;
+use netsplit_session::race::lineup::design_of;
+use netsplit_session::screen::lesson::Venue;
+use netsplit_session::screen::results::RaceKind;
+use netsplit_session::screen::{Callout, Screen};
+use netsplit_session::session::simple_view::{
+    all_controls, named_controls, opening_controls, raised_part_sliders,
 };
 
 use crate::export::Renderer;

@@ -1,13 +1,16 @@
 //! The sides of a screen.
 
 use netsplit_base::params::Issues;
-use netsplit_model::internal::{View, reference_run};
-use netsplit_model::link::Link;
-use netsplit_replay::internal::Highlight;
-use netsplit_scenario::internal::Lesson;
+use netsplit_labs::link::Link;
+use netsplit_labs::link::baseline::reference_run;
+use netsplit_labs::view::View;
+use netsplit_replay::figures::architecture::highlight::Highlight;
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
-use netsplit_session::internal::{Differences, RaceKind, step_rival};
+use netsplit_scenario::scenario::lesson::Lesson;
+use netsplit_session::race::differences::Differences;
+use netsplit_session::screen::results::RaceKind;
+use netsplit_session::session::step_rival;
 
 /// A side with its run.
 pub(crate) struct Panel {

@@ -2,11 +2,12 @@
 
 use netsplit_base::params::{Issue, Kind};
 use netsplit_base::time::Span;
-use netsplit_model::internal::Pictures;
-use netsplit_replay::internal::Beats;
-use netsplit_scenario::internal::PartSlider;
+use netsplit_labs::view::Pictures;
+use netsplit_replay::figures::beats::Beats;
+use netsplit_scenario::scenario::part_slider::PartSlider;
 use netsplit_scenario::scenario::{ControlState, Widget};
-use netsplit_session::internal::{Statement, Words, heading, question};
+use netsplit_session::screen::statement::{Statement, Words};
+use netsplit_session::session::simple_view::{heading, question};
 
 use super::band::{Band, Font, LEADING, Line};
 use super::compose::Composition;

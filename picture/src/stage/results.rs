@@ -2,9 +2,11 @@
 
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_session::internal::{
-    Check, DOES_NOT_APPLY, OperationResult, Scorecard, Topics, checks,
-};
+use netsplit_session::finding::outcome::OperationResult;
+use netsplit_session::race::numbers::DOES_NOT_APPLY;
+use netsplit_session::screen::check_line::Topics;
+use netsplit_session::screen::scorecard::Scorecard;
+use netsplit_session::session::checks::{Check, checks};
 
 use super::band::{Band, Font, Line};
 use super::panel::Panel;

@@ -2,8 +2,9 @@
 
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::{bound_prefix, has_lower_bound};
-use netsplit_session::internal::{Check, Tile, outcome_word};
+use netsplit_scenario::censoring::{bound_prefix, has_lower_bound};
+use netsplit_session::screen::scorecard::Tile;
+use netsplit_session::session::checks::{Check, outcome_word};
 
 /// The parts of a value, in reading order. All but the number may be empty.
 #[derive(Default)]

@@ -6,8 +6,8 @@ use crate::markup::{EDGE_CASE_NAMES, assert_labels_fit, assert_well_formed, visi
 use crate::samples::series;
 use crate::samples::stretches::time_range_scenes;
 use crate::samples::system::Rng;
-use netsplit_core::summary::{Chart, Curve, FaultSpan, Histogram, Line};
-use netsplit_core::unit::Unit;
+use netsplit_base::summary::{Chart, Curve, FaultSpan, Histogram, Line};
+use netsplit_base::unit::Unit;
 use netsplit_picture::STYLE;
 use netsplit_picture::chart::{self, ChartOptions, Style};
 use netsplit_picture::scene::Shape;
@@ -163,8 +163,9 @@ fn distribution_labels_stay_in_bounds() {
 
 #[test]
 fn successes_are_green_and_failures_red_in_any_position() {
-    use netsplit_core::{experiment, presets};
-    let run = experiment::run(&presets::first().document(), 1).expect("the first lab runs");
+    use netsplit_labs::presets;
+    use netsplit_scenario::runner;
+    let run = runner::run(&presets::first().document(), 1).expect("the first lab runs");
     let mut seen_colors = Vec::new();
     for chart_data in &run.summary.charts {
         for (index, line) in chart_data.lines.iter().enumerate() {

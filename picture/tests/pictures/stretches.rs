@@ -2,7 +2,7 @@
 
 use crate::markup::{assert_labels_fit, assert_well_formed, text_bounds, visit_elements};
 use crate::samples::{series, stretches, systems};
-use netsplit_core::summary::FaultSpan;
+use netsplit_base::summary::FaultSpan;
 use netsplit_picture::operations::{self, Highlight};
 use netsplit_picture::scene::{Scene, Shape};
 use netsplit_picture::time_range::TimeRangeOptions;

@@ -3,9 +3,9 @@
 use std::fmt::Write;
 use std::{env, fs};
 
-use netsplit_core::evaluation;
-use netsplit_core::presets::{self, family_title};
-use netsplit_core::unit::Unit;
+use netsplit_base::unit::Unit;
+use netsplit_labs::presets::{self, family_title};
+use netsplit_scenario::evaluation;
 
 use crate::markup::first_sentence;
 
@@ -40,7 +40,7 @@ fn lab_catalogue_page() -> String {
             let summary = escape_cell(first_sentence(&scenario.story.claim));
             writeln!(
                 out,
-                "| `{id}` | [{title}](../core/model/presets/{family}/{id}.json) | {summary} |"
+                "| `{id}` | [{title}](../core/labs/presets/{family}/{id}.json) | {summary} |"
             )
             .unwrap();
         }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use netsplit_core::presets;
+use netsplit_labs::presets;
 
 use super::render::Page;
 use super::{CHANGELOG, page_folder, path_to_root};
@@ -50,7 +50,7 @@ impl LinkTarget {
         }
         let mut labs = presets::all().iter();
         let lab =
-            labs.find(|lab| path == format!("core/model/presets/{}/{}.json", lab.family, lab.id));
+            labs.find(|lab| path == format!("core/labs/presets/{}/{}.json", lab.family, lab.id));
         lab.map_or(Self::Source(path), |lab| Self::Lab(lab.id))
     }
 

@@ -211,7 +211,7 @@ mod tests {
 
     #[test]
     fn links_lead_to_the_site() {
-        let front_page = "# Manual\n[c](./c.md#use---set-1) [lab](../core/model/presets/welcome/start.json) [code](../Cargo.toml)";
+        let front_page = "# Manual\n[c](./c.md#use---set-1) [lab](../core/labs/presets/welcome/start.json) [code](../Cargo.toml)";
         let manual = manual(front_page).unwrap();
         let pages: Vec<_> = manual.rendered_pages().map(|(_, html)| html).collect();
         assert!(pages[0].contains("href=\"../docs/c/#use---set-1\""));

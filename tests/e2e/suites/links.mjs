@@ -111,7 +111,7 @@ export const tests = {
   },
 
   "every lab revision is on the site, and a link from its engine opens it": async (world) => {
-    const folder = new URL("../../../core/model/revisions/", import.meta.url);
+    const folder = new URL("../../../core/labs/revisions/", import.meta.url);
     if (!existsSync(folder)) throw new Skipped("no lab has a revision");
     for (const file of readdirSync(folder)) {
       const [, lab, engine] = file.match(/^(.+)\.e(\d+)\.json$/);

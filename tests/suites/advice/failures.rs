@@ -1,10 +1,10 @@
 //! Tests that lint reports the causes of a failed check and proposes a fix (a cure) that makes it pass.
 
-use netsplit_core::experiment::summarise;
-use netsplit_core::guidance::{Failure, diagnose};
-use netsplit_core::presets;
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::guidance::{Failure, diagnose};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_labs::presets;
+use netsplit_scenario::runner::summarise;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
 
 use super::{SEEDS, cases, design_with, simulator};

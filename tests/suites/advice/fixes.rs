@@ -1,9 +1,9 @@
 //! Tests that `fix` applies only changes with no measured regression, and that advice is ordered by benefit.
 
-use netsplit_core::experiment::summarise;
-use netsplit_core::guidance::{FixReport, Job, Rating, Simulator, diagnose, fix, ranked};
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::Summary;
+use netsplit_analysis::guidance::{FixReport, Job, Rating, Simulator, diagnose, fix, ranked};
+use netsplit_base::summary::Summary;
+use netsplit_scenario::runner::summarise;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
 
 use super::{SEEDS, design_with, run, simulator};

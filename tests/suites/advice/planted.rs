@@ -2,7 +2,7 @@
 //!
 //! By default, the test samples one design per kind of weakness. With `--full`, it checks 100 designs.
 
-use netsplit_core::guidance::Weakness;
+use netsplit_analysis::guidance::Weakness;
 use serde_json::{Value, json};
 
 use super::stress::with_report;

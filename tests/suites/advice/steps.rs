@@ -1,8 +1,8 @@
 //! Tests that lint rules find the calls made by every kind of step, at any nesting depth.
 
-use netsplit_core::guidance::advisor::advise;
-use netsplit_core::params::Field;
-use netsplit_core::scenario::{Document, Step};
+use netsplit_analysis::guidance::advisor::advise;
+use netsplit_base::params::Field;
+use netsplit_scenario::scenario::{Document, Step};
 use serde_json::{Value, json};
 
 use super::design_with;

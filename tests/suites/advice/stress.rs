@@ -1,8 +1,8 @@
 //! Stress tests of small designs whose weaknesses follow from their construction.
 
-use netsplit_core::guidance::{Finding, Job, Simulator, StressReport, Weakness, stress_test};
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::guidance::{Finding, Job, Simulator, StressReport, Weakness, stress_test};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 /// A shop that sends 50 requests/s through three `web` replicas to a single `db` (capacity 200/s) and an optional `ads` service.
@@ -171,7 +171,7 @@ fn a_fix_passes_only_if_every_broken_slo_does() {
                 continue;
             };
             let fixed_document = fix.advice.mend(&finding.document).unwrap();
-            let summary = netsplit_core::experiment::run(&fixed_document, 1).unwrap().summary;
+            let summary = netsplit_scenario::runner::run(&fixed_document, 1).unwrap().summary;
             let failing_slos =
                 summary.objectives.iter().filter(|slo| slo.holds != CheckOutcome::Yes);
             let failing_slos: Vec<_> =

@@ -2,8 +2,8 @@
 
 #![expect(clippy::unwrap_used, reason = "a helper fails its test")]
 
-use netsplit_core::block::{Block, Source};
-use netsplit_core::presets;
+use netsplit_formats::block::{Block, Source};
+use netsplit_labs::presets;
 use serde_json::{Value, json};
 
 use super::release;

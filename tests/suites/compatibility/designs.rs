@@ -1,10 +1,11 @@
 //! A released lab keeps its design, its steps' settings and the meaning of its controls, because published posts quote its results. Its text and
 //! presentation may change, and it may gain steps and controls.
 
-use netsplit_core::link::Link;
-use netsplit_core::params::Field;
-use netsplit_core::presets;
-use netsplit_core::scenario::{Control, Document, changed};
+use netsplit_base::params::Field;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::scenario::{Control, Document};
 use serde_json::{Value, json};
 
 use super::release;

@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
-use netsplit_core::experiment;
-use netsplit_core::scenario::{ControlState, Document, Widget, apply, controls};
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{ControlState, Document, Widget, controls};
 use serde_json::{Map, Value, json};
 
 use super::{delta, release};
 
-const LABS_FOLDER: &str = "core/model/presets";
+const LABS_FOLDER: &str = "core/labs/presets";
 
 #[test]
 #[ignore = "writes files; run it once for each release, as compatibility.rs describes"]
@@ -63,7 +64,7 @@ fn frozen_lab_row(document: &Document) -> Value {
     for control in controls(document, document) {
         let is_runnable = |text: &String| {
             let mut changed = document.clone();
-            apply(&mut changed, &control.name, text).is_ok() && experiment::plan(&changed).is_ok()
+            apply(&mut changed, &control.name, text).is_ok() && runner::plan(&changed).is_ok()
         };
         let accepted_values: BTreeSet<String> =
             sample_values(&control).into_iter().filter(is_runnable).collect();

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::experiment;
-use netsplit_core::link::Link;
-use netsplit_core::params::{Field, Issues};
-use netsplit_core::presets;
-use netsplit_core::scenario::{Document, controls};
-use netsplit_core::session::Source;
+use netsplit_base::params::{Field, Issues};
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{Document, controls};
+use netsplit_session::session::Source;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -80,8 +80,8 @@ fn revision_instructions(
     format!(
         "Links to the lab {id} from release {} no longer apply ({} findings):\n    {}\n  \
          Undo the change, or keep the released lab as a revision:\n    \
-         mkdir -p core/model/revisions && git show {}:{}/{} > core/model/revisions/{id}.e{engine}.json\n  \
-         then add the line `\"{id}\" @ {engine},` to REVISIONS in core/model/src/presets/revisions.rs\n{engine_bump_hint}",
+         mkdir -p core/labs/revisions && git show {}:{}/{} > core/labs/revisions/{id}.e{engine}.json\n  \
+         then add the line `\"{id}\" @ {engine},` to REVISIONS in core/labs/src/presets/revisions.rs\n{engine_bump_hint}",
         release.name,
         broken.len(),
         broken[..broken.len().min(5)].join("\n    "),
@@ -97,7 +97,7 @@ type LinkOpener<'a> = &'a dyn Fn(&str) -> Result<Link, Issues>;
 fn broken_links(lab: &FrozenLab, engine: u32, follow: LinkOpener<'_>) -> Vec<String> {
     let open = |setting: &str| {
         let link = follow(&format!("?lab={}&e={engine}&{setting}", lab.id))?;
-        experiment::plan(&link.document).map(|_| link.document)
+        runner::plan(&link.document).map(|_| link.document)
     };
     let opened = match open("") {
         Ok(document) => document,
@@ -129,7 +129,7 @@ fn addressable_names(document: &Document) -> BTreeSet<String> {
     let paths = parameters.into_iter().map(|(path, _)| path);
     // Faults are compared by `moved_faults`: their paths change when they gain a name.
     let paths = paths.filter(|path| !is_prose(path) && !path.starts_with("faults."));
-    let plan = experiment::plan(document).expect("a lab runs");
+    let plan = runner::plan(document).expect("a lab runs");
     let topology = &plan.shape.topology;
     let processes = topology.processes.iter().map(|process| format!("process {}", process.name));
     let calls = topology.routes.iter().map(|route| format!("call {}", route.name));

@@ -3,9 +3,11 @@
 //! Each line of `links.jsonl` has a link, and the seed, moment, view settings and scenario values that it must open with. Add a
 //! line for each new link parameter; never change a line.
 
-use netsplit_core::link::{Link, RESERVED_NAMES, VIEW_NAMES};
-use netsplit_core::session::OpenedLink;
-use netsplit_core::{ENGINE, experiment};
+use netsplit_engine::ENGINE;
+use netsplit_labs::link::{Link, VIEW_NAMES};
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::reserved::RESERVED_NAMES;
+use netsplit_session::session::OpenedLink;
 use serde_json::{Map, Value, json};
 
 use super::release;
@@ -30,7 +32,7 @@ fn released_links_open_with_all_their_settings() {
     for row in frozen_link_rows() {
         let name = &row["name"];
         let link = Link::follow(address(&row)).unwrap_or_else(|issues| panic!("{name}: {issues}"));
-        experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
+        runner::plan(&link.document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
         let view = link.view.iter().map(|(name, value)| (name.clone(), json!(value)));
         assert_eq!(Value::from(view.collect::<Map<_, _>>()), row["view"], "{name}");
         assert_eq!(
@@ -69,7 +71,7 @@ fn a_released_baseline_opens() {
 #[test]
 fn a_released_packed_lab_is_still_a_lab() {
     let link = Link::follow(&frozen_link("a packed lab of 638769a")).expect("it opens");
-    assert!(netsplit_core::internal::scenario::is_lab(&link.document));
+    assert!(netsplit_scenario::scenario::built_in::is_lab(&link.document));
 }
 
 /// The first release allowed these control names; later ones use them for view settings too.
@@ -78,7 +80,7 @@ fn a_control_may_have_the_name_of_a_later_view_setting() {
     for name in VIEW_NAMES[9..].iter().chain(&["heading", "explore", "example"]) {
         let mut document = super::revisions::released_start_lab();
         document.set("controls.0.name", json!(name)).expect("it has a control");
-        experiment::plan(&document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
+        runner::plan(&document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
         let packed_url = Link::to(document).address();
         let link = Link::follow(&packed_url.replacen('?', &format!("?{name}=50/s&"), 1))
             .expect("it opens");

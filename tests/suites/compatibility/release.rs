@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use netsplit_core::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::delta;
@@ -47,7 +47,7 @@ pub(super) fn read_file(file: &Path) -> String {
 }
 
 pub(super) fn current_engine() -> u32 {
-    netsplit_core::ENGINE.parse().expect("ENGINE is a number")
+    netsplit_engine::ENGINE.parse().expect("ENGINE is a number")
 }
 
 /// Every release, oldest first.
@@ -68,7 +68,10 @@ impl Release {
     pub(super) fn labs_folder(&self) -> &'static str {
         match self.name.as_str() {
             "4c37c88" | "9019ed6" => "core/presets",
-            _ => "core/model/presets",
+            "4c48dd4" | "2787c05" | "cab91dc" | "f86a586" | "852fca4" | "638769a" | "8dc7978" => {
+                "core/model/presets"
+            }
+            _ => "core/labs/presets",
         }
     }
 

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use netsplit_core::internal::session::LinkedDesigns;
-use netsplit_core::link::Link;
-use netsplit_core::presets::{self, Revision};
-use netsplit_core::scenario::Document;
-use netsplit_core::session::{Documents, Source};
-use netsplit_core::{ENGINE, experiment};
+use netsplit_engine::ENGINE;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets::{self, Revision};
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
+use netsplit_session::session::message::LinkedDesigns;
+use netsplit_session::session::{Documents, Source};
 use serde_json::json;
 
 use super::release;
@@ -117,7 +118,7 @@ fn the_page_opens_a_revision_and_shares_it_whole() {
 
 #[test]
 fn every_revision_is_listed_once_and_runs() {
-    let files = fs::read_dir(release::repository_root().join("core/model/revisions"));
+    let files = fs::read_dir(release::repository_root().join("core/labs/revisions"));
     let names = files.into_iter().flatten().flatten().map(|file| file.file_name());
     let files: BTreeSet<_> = names.map(|name| name.to_string_lossy().into_owned()).collect();
     let mut listed_files: Vec<_> = presets::revisions().iter().map(Revision::file_name).collect();
@@ -125,7 +126,7 @@ fn every_revision_is_listed_once_and_runs() {
     assert_eq!(
         listed_files,
         Vec::from_iter(files),
-        "REVISIONS, then the files in core/model/revisions"
+        "REVISIONS, then the files in core/labs/revisions"
     );
     for revision in presets::revisions() {
         let file = revision.file_name();
@@ -135,6 +136,6 @@ fn every_revision_is_listed_once_and_runs() {
         let link = link.unwrap_or_else(|issues| panic!("{file}: {issues}"));
         assert_eq!(link.revision(), Some(engine), "{file}");
         assert_eq!(link.document.get("id"), Some(&json!(revision.lab)), "{file}");
-        experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{file}: {issues}"));
+        runner::plan(&link.document).unwrap_or_else(|issues| panic!("{file}: {issues}"));
     }
 }

@@ -2,14 +2,16 @@
 
 #![expect(clippy::unwrap_used, reason = "a helper fails its test")]
 
-use netsplit_core::block::{Block, Resolved};
-use netsplit_core::internal::formats::block_text;
-use netsplit_core::internal::model::{
-    CHANGED_FROM, View, is_view_name, reference_run, with_short_baseline, with_sorted_sliders,
-};
-use netsplit_core::link::Link;
-use netsplit_core::scenario::{Document, apply};
-use netsplit_core::{experiment, presets};
+use netsplit_formats::block::write::block_text;
+use netsplit_formats::block::{Block, Resolved};
+use netsplit_labs::link::baseline::{CHANGED_FROM, reference_run, with_short_baseline};
+use netsplit_labs::link::changes::with_sorted_sliders;
+use netsplit_labs::link::{Link, is_view_name};
+use netsplit_labs::presets;
+use netsplit_labs::view::View;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
 
 const SITE: &str = "https://someone.github.io/netsplit/labs/raft-replication/";
@@ -104,7 +106,7 @@ fn a_lab_with_five_changes_has_a_short_link_and_a_short_block() {
         let embedded = Link::follow(&as_block(&link).link.address()).unwrap();
         assert!(opened.document.scenario() == link.document.scenario(), "{url}");
         let results = |link: &Link| {
-            let run = experiment::run(&link.document, 1).unwrap();
+            let run = runner::run(&link.document, 1).unwrap();
             let values: Vec<_> = run.summary.metrics.iter().map(|metric| metric.value).collect();
             (values, run.recording.digest())
         };

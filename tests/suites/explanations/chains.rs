@@ -1,7 +1,7 @@
 //! Tests that the cause of one run's result is followed to its root, and blames no bystander.
 
-use netsplit_core::internal::analysis::CauseChain;
-use netsplit_core::internal::scenario::cause::{Delay, Mechanism};
+use netsplit_analysis::diagnosis::CauseChain;
+use netsplit_scenario::cause::{Delay, Mechanism};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -187,7 +187,7 @@ fn late_duplicates_are_blamed_on_neither_a_clock_nor_the_quorums() {
         { "fault": "clock", "target": "target/3", "at": "0s", "offset": "1ms" },
     ]);
     let profile = profile(&labs::run(&document(&scenario), 1));
-    let parts = profile.parts(netsplit_core::internal::scenario::cause::Harm::StaleReads);
+    let parts = profile.parts(netsplit_scenario::cause::Harm::StaleReads);
     let mechanisms: Vec<_> = parts.map(|part| part.cause.mechanism).collect();
     assert!(mechanisms.len() > 3, "{mechanisms:?}");
     assert!(mechanisms.iter().all(|found| *found == Mechanism::DelayedWrite), "{mechanisms:?}");

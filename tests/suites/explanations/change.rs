@@ -1,14 +1,15 @@
 //! Tests that the explanation of a setting change names the known cause.
 
-use netsplit_core::experiment::seeds::Design;
-use netsplit_core::internal::analysis::{ChangeStudy, Scope};
-use netsplit_core::{presets, scenario};
+use netsplit_analysis::diagnosis::{ChangeStudy, Scope};
+use netsplit_analysis::experiment::seeds::Design;
+use netsplit_labs::presets;
+use netsplit_scenario::editing;
 
 /// Returns two explanations: one for applying a setting to a lab, and one for reverting it.
 fn explain_both_ways(lab: &str, (name, value): (&str, &str), focus: &str) -> [String; 2] {
     let before = presets::find(lab).expect("it is a lab").document();
     let mut after = before.clone();
-    scenario::apply(&mut after, name, value).expect("the setting is valid");
+    editing::apply(&mut after, name, value).expect("the setting is valid");
 
     let focus = [focus.to_owned()];
     [(&before, &after), (&after, &before)].map(|(old, new)| {
@@ -251,7 +252,7 @@ fn a_shorter_timeout_is_not_reported_as_a_speedup() {
 fn a_problem_that_remains_on_some_seed_is_not_reported_as_fixed() {
     let before = presets::find("raft-membership").unwrap().document();
     let mut after = before.clone();
-    scenario::apply(&mut after, "trouble", "the leader crashes").unwrap();
+    editing::apply(&mut after, "trouble", "the leader crashes").unwrap();
     let runs = [&before, &after].map(|document| {
         let design = Design::new(document).unwrap();
         (1..=4).map(|seed| design.run(seed)).collect::<Vec<_>>()
@@ -278,7 +279,7 @@ fn explain_means(lab: &str, setting: &str, seeds: u32) -> String {
     let before = presets::find(lab).expect("the case is valid").document();
     let mut after = before.clone();
     let (name, value) = setting.split_once('=').expect("the case is valid");
-    scenario::apply(&mut after, name, value).expect("the case is valid");
+    editing::apply(&mut after, name, value).expect("the case is valid");
     let runs = [&before, &after].map(|document| {
         let design = Design::new(document).expect("the case is valid");
         (1..=seeds).map(|seed| design.run(seed)).collect::<Vec<_>>()

@@ -1,14 +1,14 @@
 //! The diagnosis on a screen agrees with the numbers and the figure beside it.
 
-use netsplit_core::experiment::Run;
-use netsplit_core::guidance::Job;
-use netsplit_core::internal::analysis::{Diagnosis, measure_causes};
-use netsplit_core::internal::replay::drawing::{self, Style};
-use netsplit_core::internal::replay::set_highlight;
-use netsplit_core::internal::session::{Finding, FindingOptions};
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::time::Instant;
+use netsplit_analysis::diagnosis::answer::Diagnosis;
+use netsplit_analysis::diagnosis::measure_causes;
+use netsplit_analysis::guidance::Job;
+use netsplit_base::time::Instant;
+use netsplit_replay::figures::drawing::{self, Style};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
+use netsplit_session::finding::{Finding, FindingOptions};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -62,7 +62,7 @@ fn a_harmless_crash_is_quiet_in_a_cluster_and_in_lanes() {
     let (run, finding) = diagnose(&json!({ "mode": "raft" }), "leaderless <= 1s", &faults);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     measure_causes(&replay, &run);
-    set_highlight(&replay, finding.highlight());
+    replay.set_highlight(finding.highlight());
     let draw = |id, at| drawing::of(&replay.figure(id, Instant::from_secs(at)).unwrap()).clone();
     let styles = [2.5, 7.0].map(|at| draw("consensus", at).cards[2].tag.style);
     assert_eq!(styles, [Style::Idle, Style::Bad]);

@@ -1,13 +1,15 @@
 //! The Impact of an incident, SLOs on a topic, and passes that are repeated on other seeds.
 
-use netsplit_core::guidance::Job;
-use netsplit_core::internal::analysis::{Diagnosis, Impact, Review, ReviewJob};
-use netsplit_core::internal::base::{Caveat, CaveatCode};
-use netsplit_core::internal::scenario::Damage;
-use netsplit_core::internal::scenario::impact::Victim;
-use netsplit_core::internal::session::{Finding, FindingOptions};
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::{experiment, presets};
+use netsplit_analysis::diagnosis::answer::Diagnosis;
+use netsplit_analysis::diagnosis::review::{Impact, Review, ReviewJob};
+use netsplit_analysis::guidance::Job;
+use netsplit_base::caveat::{Caveat, CaveatCode};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_labs::presets;
+use netsplit_scenario::evaluation::harm_list::Victim;
+use netsplit_scenario::results::Damage;
+use netsplit_scenario::runner;
+use netsplit_session::finding::{Finding, FindingOptions};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -185,7 +187,7 @@ fn an_slo_can_name_a_topic() {
         Diagnosis::of(&run, 1).answers[0].cause_text.clone().expect("it is known").to_string();
     assert!(cause.contains("the topic billed has 1 partition"), "{cause}");
     scenario["slos"] = json!(["event_p99 of biled <= 1s"]);
-    let problem = experiment::plan(&document(&scenario)).expect_err("no such topic").to_string();
+    let problem = runner::plan(&document(&scenario)).expect_err("no such topic").to_string();
     assert!(problem.contains("topic") && problem.contains("billed"), "{problem}");
 }
 

@@ -1,8 +1,8 @@
 //! Tests that keys and labels change only the names in a sentence.
 
-use netsplit_core::guidance::Job;
-use netsplit_core::internal::analysis::Diagnosis;
-use netsplit_core::internal::scenario::sentence::Sentence;
+use netsplit_analysis::diagnosis::answer::Diagnosis;
+use netsplit_analysis::guidance::Job;
+use netsplit_scenario::sentence::Sentence;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -62,7 +62,7 @@ fn sentences(scenario: &Value) -> Vec<Sentence> {
     let parts = diagnosis
         .answers
         .iter()
-        .flat_map(netsplit_core::internal::analysis::Answer::parts)
+        .flat_map(netsplit_analysis::diagnosis::answer::Answer::parts)
         .map(|(_, text)| text);
     parts.chain(diagnosis.review.impact.clone().map(|impact| impact.text)).collect()
 }

@@ -1,12 +1,12 @@
 //! Tests that the per-cause parts of a `Harm` (failures, stale reads and so on) sum to its metric, and never depend on later events.
 
-use netsplit_core::experiment::{self, Run};
-use netsplit_core::internal::analysis::{Profile, Profiler};
-use netsplit_core::internal::replay::figure_for;
-use netsplit_core::internal::scenario::cause::{Harm, Part};
-use netsplit_core::presets;
-use netsplit_core::replay::Replay;
-use netsplit_core::time::Instant;
+use netsplit_analysis::diagnosis::{Profile, Profiler};
+use netsplit_analysis::experiment;
+use netsplit_base::time::Instant;
+use netsplit_labs::presets;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::cause::{Harm, Part};
+use netsplit_scenario::runner::Run;
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -42,7 +42,7 @@ fn attributed_causes_add_up_to_their_metric() {
     ]
     .map(|(lab, control, value)| {
         let mut document = presets::find(lab).unwrap().document();
-        netsplit_core::scenario::apply(&mut document, control, value).unwrap();
+        netsplit_scenario::editing::apply(&mut document, control, value).unwrap();
         document
     });
     let labs = presets::all()
@@ -143,15 +143,15 @@ fn a_quorum_write_takes_one_sync_and_one_round_trip() {
 fn render_frames(scenario: &Value, figure: &str) -> String {
     let run = labs::run(&document(scenario), 1);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
-    netsplit_core::internal::analysis::measure_causes(&replay, &run);
-    let query = netsplit_core::internal::replay::Query {
+    netsplit_analysis::diagnosis::measure_causes(&replay, &run);
+    let query = netsplit_replay::figures::cursor::Query {
         id: figure.to_owned(),
         is_playing: true,
         focus: None,
         example: None,
     };
     let frames = (8..20)
-        .map(|quarter| figure_for(&replay, &query, Instant::from_secs(f64::from(quarter) / 4.0)));
+        .map(|quarter| replay.figure_for(&query, Instant::from_secs(f64::from(quarter) / 4.0)));
     format!("{:?}", frames.collect::<Vec<_>>())
 }
 

@@ -1,9 +1,10 @@
 //! Plants a weakness in one of two similar nodes, and tests that the comparison names the right node, mechanism and setting.
 
-use netsplit_core::experiment::seeds::{self, Design};
-use netsplit_core::internal::analysis::{Change, ChangeStudy, Scope};
-use netsplit_core::presets;
-use netsplit_core::scenario::{self, Document};
+use netsplit_analysis::diagnosis::{Change, ChangeStudy, Scope};
+use netsplit_analysis::experiment::seeds::{self, Design};
+use netsplit_labs::presets;
+use netsplit_scenario::editing;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::dice::Dice;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -212,7 +213,7 @@ pub(super) fn planted_weaknesses() -> Vec<PlantedWeakness> {
 
 fn with_setting(document: &Document, path: &str, value: &str) -> Document {
     let mut changed = document.clone();
-    scenario::apply(&mut changed, path, value).expect("the setting is valid");
+    editing::apply(&mut changed, path, value).expect("the setting is valid");
     changed
 }
 

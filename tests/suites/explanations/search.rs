@@ -1,10 +1,10 @@
 //! Tests which faults `search` generates, and how `search` and `inevitable` treat inconclusive runs.
 
-use netsplit_core::experiment::causality::{CausalityAnalysis, CausalityOptions};
-use netsplit_core::experiment::search::{Counterexample, Search, SearchOptions};
-use netsplit_core::experiment::{Experiment, InconclusiveCause, Trial};
-use netsplit_core::link::Link;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::experiment::causality::{CausalityAnalysis, CausalityOptions};
+use netsplit_analysis::experiment::search::{Counterexample, Search, SearchOptions};
+use netsplit_analysis::experiment::{Experiment, InconclusiveCause, Trial};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_labs::link::Link;
 use serde_json::{Value, json};
 
 use super::{design, document, one_design_per_step, service};

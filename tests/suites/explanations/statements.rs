@@ -1,16 +1,17 @@
 //! After a drag, the statement is short, names one effect and its price, and agrees with the numbers beside it.
 
-use netsplit_core::internal::analysis::MAX_STATEMENT_WORDS;
-use netsplit_core::internal::base::split_metric_id;
-use netsplit_core::internal::scenario::sentence::Piece;
-use netsplit_core::internal::session::{
-    Finder, Finding, FindingOptions, coarse_scale, default_controls, opening_controls,
-};
-use netsplit_core::link::Link;
-use netsplit_core::presets;
-use netsplit_core::scenario::{self, Document};
-use netsplit_core::session::OpenedLink;
-use netsplit_core::summary::Summary;
+use netsplit_analysis::diagnosis::MAX_STATEMENT_WORDS;
+use netsplit_base::result_names::split_metric_id;
+use netsplit_base::summary::Summary;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_scenario::editing;
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence::Piece;
+use netsplit_session::finding::{Finder, Finding, FindingOptions};
+use netsplit_session::session::OpenedLink;
+use netsplit_session::session::curves::coarse_scale;
+use netsplit_session::session::simple_view::{default_controls, opening_controls};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::json;
@@ -22,7 +23,7 @@ const ASIDES: [&str; 4] = [". Also, ", "In this run:", "This is due to", "goes f
 
 fn with_setting(document: &Document, name: &str, value: &str) -> Document {
     let mut changed = document.clone();
-    scenario::apply(&mut changed, name, value).expect("the setting is valid");
+    editing::apply(&mut changed, name, value).expect("the setting is valid");
     changed
 }
 
@@ -153,7 +154,7 @@ fn a_cause_is_reported_as_gone_only_if_it_is() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_stronger_fault_buys_no_latency_with_its_failures() {
-    let lab = netsplit_core::presets::find("circuit-breaker").expect("a lab").document();
+    let lab = netsplit_labs::presets::find("circuit-breaker").expect("a lab").document();
     for finding in drag(&lab, "slow", "50") {
         let text = finding.says.to_string();
         assert!(text.contains("requests fail") && !text.contains("latency"), "{text}");

@@ -1,13 +1,15 @@
 //! Explanations of latency, failed requests and event delays.
 
-use netsplit_core::views::{EventDelays, EventStage, Explanation};
-use netsplit_core::{experiment, presets};
+use netsplit_analysis::experiment;
+use netsplit_analysis::views::{EventDelays, EventStage, Explanation};
+use netsplit_labs::presets;
+use netsplit_scenario::runner;
 use serde_json::{Value, json};
 
 use super::{broker_design, design, document, one_design_per_step, service};
 
 fn run_and_explain(scenario: &Value) -> Explanation {
-    experiment::explain(&experiment::run(&document(scenario), 1).expect("the test sets it up"), 1)
+    experiment::explain(&runner::run(&document(scenario), 1).expect("the test sets it up"), 1)
 }
 
 fn assert_near(actual: f64, expected: f64, tolerance: f64) {
@@ -144,7 +146,7 @@ fn explanations_agree_with_the_metrics_of_labs_with_events() {
     let labs = presets::all().iter().filter(|lab| lab.document().text().contains("\"broker\""));
     let mut compared_count = 0;
     for lab in labs {
-        let run = experiment::run(&lab.document(), 1).unwrap();
+        let run = runner::run(&lab.document(), 1).unwrap();
         let metric = |id: &str| run.summary.metrics.iter().find(|metric| metric.id == id)?.value;
         let Explanation { failures, events, .. } = experiment::explain(&run, 1);
         let failure_ratio = f64::from(failures.failed) / f64::from(failures.requests);
@@ -161,7 +163,7 @@ fn explanations_agree_with_the_metrics_of_labs_with_events() {
 #[test]
 fn statements_of_a_transaction_are_work_and_lock_waits_are_waits() {
     use super::database;
-    use netsplit_core::views::LatencyCategory;
+    use netsplit_replay::figures::request::latency_category::LatencyCategory;
     let work_and_wait = |work: &str| {
         let breakdown = run_and_explain(&design(
             &json!([{ "transaction": "pay", "at": "target" }]),

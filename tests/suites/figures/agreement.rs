@@ -1,13 +1,13 @@
 //! A figure agrees with the timeline and the numbers beside it.
 
-use netsplit_core::figures::Body;
-use netsplit_core::internal::replay::drawing::{Drawing, Style};
-use netsplit_core::internal::replay::{Focus, Query, figure_for};
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::Summary;
-use netsplit_core::time::Instant;
+use netsplit_base::summary::Summary;
+use netsplit_base::time::Instant;
 use netsplit_picture::scene::Shape;
+use netsplit_replay::figures::Body;
+use netsplit_replay::figures::cursor::{Focus, Query};
+use netsplit_replay::figures::drawing::{Drawing, Style};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -157,7 +157,7 @@ fn an_event_waits_in_the_outbox_while_the_broker_is_down() {
         focus: Focus::request(&run.recording, request as u32),
         example: None,
     };
-    let figure = figure_for(&replay, &query, Instant::from_secs(10.0)).unwrap();
+    let figure = replay.figure_for(&query, Instant::from_secs(10.0)).unwrap();
     let scene = netsplit_picture::figure::draw(&figure, 840.0, 380.0);
     let texts = super::text_boxes(&scene.elements);
     let (_, label) = texts.iter().find(|(text, _)| *text == "queued").unwrap();

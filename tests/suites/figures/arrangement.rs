@@ -1,12 +1,12 @@
 //! A design has one arrangement: it follows the topology and the keys, or else the author's positions, and one router draws its wires.
 
-use netsplit_core::experiment;
-use netsplit_core::frame::Frame;
-use netsplit_core::internal::replay::Blueprint;
-use netsplit_core::topology::Topology;
-use netsplit_picture::diagram::Marks;
+use netsplit_base::frame::Frame;
+use netsplit_base::topology::Topology;
+use netsplit_picture::diagram::{Diagram, Drawn, Marks};
 use netsplit_picture::geometry::{Point, Rect};
-use netsplit_picture::internal::{Diagram, Drawn, Sheet, canvas_seats, design_diagram};
+use netsplit_picture::layout::Sheet;
+use netsplit_replay::figures::architecture::blueprint::Blueprint;
+use netsplit_scenario::runner;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -22,10 +22,10 @@ struct Arranged {
 impl Arranged {
     fn of(design: &Value) -> Self {
         let document = labs::document(design.clone());
-        let plan = experiment::plan(&document).expect("a valid design");
+        let plan = runner::plan(&document).expect("a valid design");
         let topology = plan.shape.topology.clone();
         let diagram =
-            design_diagram(topology.clone(), Blueprint::of(&document, Some(&plan)), Vec::new());
+            Diagram::of_design(topology.clone(), Blueprint::of(&document, Some(&plan)), Vec::new());
         Self { topology, diagram }
     }
 
@@ -118,7 +118,7 @@ fn a_dropped_card_takes_a_seat_and_every_band_stays() {
         let bands = shapes::boxes(&arranged.draw(&[]).scene, "f-zone").len();
         for _ in 0..4 {
             let Drawn { nodes, scene, .. } = arranged.draw(&positions);
-            let seats = canvas_seats(&arranged.diagram, &canvas(&positions));
+            let seats = arranged.diagram.seats(&canvas(&positions));
             let node = dice.between(0, nodes.len() as u32 - 1) as usize;
             assert_eq!(seats.dropped(node, nodes[node].center().shifted(20.0, 0.0), &nodes), seats);
             let target = Point::new(scene.width * dice.uniform(), scene.height * dice.uniform());
@@ -128,11 +128,7 @@ fn a_dropped_card_takes_a_seat_and_every_band_stays() {
             assert_eq!(shapes::problems(&scene), [""; 0], "seed {seed}: {positions:?}");
             assert_eq!(shapes::boxes(&scene, "f-zone").len(), bands, "seed {seed}: {positions:?}");
             if bands == 0 {
-                assert_eq!(
-                    canvas_seats(&arranged.diagram, &canvas(&positions)),
-                    moved,
-                    "seed {seed}"
-                );
+                assert_eq!(arranged.diagram.seats(&canvas(&positions)), moved, "seed {seed}");
             }
         }
     }

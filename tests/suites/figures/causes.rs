@@ -1,8 +1,8 @@
 //! A callout names a measured cause, and only while that cause lasts.
 
-use netsplit_core::internal::analysis::measure_causes;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
+use netsplit_analysis::diagnosis::measure_causes;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 

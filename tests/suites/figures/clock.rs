@@ -1,11 +1,11 @@
 //! A paused figure is the exact state at the cursor. The recording and the frame are the oracles.
 
-use netsplit_core::figures::Body;
-use netsplit_core::internal::replay::drawing::{self, Style};
-use netsplit_core::internal::replay::{Focus, Query, episode};
-use netsplit_core::presets;
-use netsplit_core::replay::Replay;
-use netsplit_core::time::{Instant, Span};
+use netsplit_base::time::{Instant, Span};
+use netsplit_labs::presets;
+use netsplit_replay::figures::cursor::{Focus, Query};
+use netsplit_replay::figures::drawing::Style;
+use netsplit_replay::figures::{Body, drawing};
+use netsplit_replay::replay::Replay;
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -104,7 +104,7 @@ fn the_cursor_is_on_the_axis_while_a_request_is_in_flight() {
     ] {
         let (run, replay) = run_lab(id, &[]);
         let is_drawn = |id: &u32| {
-            episode(&replay, figure, Focus::request(&run.recording, *id).unwrap()).is_some()
+            replay.episode(figure, Focus::request(&run.recording, *id).unwrap()).is_some()
         };
         let mut missed = Vec::new();
         for number in (20..).step_by(7).filter(is_drawn).take(10) {
@@ -144,9 +144,7 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
         callout.starts_with("The refund is stuck:") && callout.contains("Service A"),
         "{callout}"
     );
-    assert!(
-        episode(&replay, "transaction", focus.unwrap()).unwrap().still.as_secs() > seconds + 1.0
-    );
+    assert!(replay.episode("transaction", focus.unwrap()).unwrap().still.as_secs() > seconds + 1.0);
 }
 
 #[test]

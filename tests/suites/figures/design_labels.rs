@@ -1,19 +1,20 @@
 //! The diagram of a design states every role, policy, step and slider, and no label touches another.
 
-use netsplit_core::experiment;
-use netsplit_core::frame::Frame;
-use netsplit_core::internal::replay::drawing::{self, Tag};
-use netsplit_core::internal::replay::{
-    Blueprint, Focus, Highlight, LabelChange, Query, figure_for,
-};
-use netsplit_core::internal::scenario::raised_sliders;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::scenario::apply;
-use netsplit_picture::diagram::Marks;
+use netsplit_base::frame::Frame;
+use netsplit_picture::diagram::{Diagram, Drawn, Marks};
 use netsplit_picture::geometry::Rect;
-use netsplit_picture::internal::{Drawn, Sheet, design_diagram, draw_adjusted};
+use netsplit_picture::layout::Sheet;
 use netsplit_picture::scene::{Scene, Shape};
+use netsplit_replay::figures::architecture::blueprint::{Blueprint, LabelChange};
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_replay::figures::cursor::{Focus, Query};
+use netsplit_replay::figures::drawing;
+use netsplit_replay::figures::tags::Tag;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::assumptions::raised_sliders;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -33,13 +34,13 @@ fn with_settings(design: &Value, settings: &[(&str, &str)]) -> Document {
 }
 
 fn draw(document: &Document, width: f64, changes: &[LabelChange]) -> Drawn {
-    let plan = experiment::plan(document).expect("a valid design");
+    let plan = runner::plan(document).expect("a valid design");
     let topology = &plan.shape.topology;
     let tags = Tag::all(raised_sliders(&plan), topology);
-    let diagram = design_diagram(topology.clone(), Blueprint::of(document, Some(&plan)), tags);
+    let diagram = Diagram::of_design(topology.clone(), Blueprint::of(document, Some(&plan)), tags);
     let sheet = Sheet::document((width, 380.0), topology, &document.positions());
     let marks = Marks { interactive: true, ..Marks::default() };
-    draw_adjusted(&diagram, &sheet, (&Frame::default(), Highlight::NONE), &marks, &|drawing| {
+    diagram.draw_highlighted(&sheet, &Frame::default(), &marks, Highlight::NONE, &|drawing| {
         drawing.mark_changes(changes);
     })
 }
@@ -308,8 +309,7 @@ fn a_saga_figure_has_every_step_and_the_replica_that_failed() {
         .position(|request| request.arrived == failed)
         .map(|index| index as u32);
     let query = Query { focus: Some(Focus { at: failed, request }), ..Query::from("transaction") };
-    let figure =
-        figure_for(&Replay::new(run.plan, run.recording), &query, failed).expect("offered");
+    let figure = Replay::new(run.plan, run.recording).figure_for(&query, failed).expect("offered");
     let lanes = &drawing::of(&figure).lanes;
     let mut nodes: Vec<_> = lanes.iter().filter_map(|lane| lane.id.split('/').next()).collect();
     nodes.dedup();
@@ -328,7 +328,7 @@ fn labels_stay_in_the_clear_among_an_authors_positions() {
     for seed in (0..28).filter(|seed| seed % 7 < 4) {
         let (mut document, expected) = labelled_design(seed);
         let mut dice = Dice::new(seed.into());
-        let plan = experiment::plan(&document).expect("a valid design");
+        let plan = runner::plan(&document).expect("a valid design");
         let mut positions = json!({});
         for (node, card) in plan.shape.topology.nodes.iter().zip(draw(&document, 1400.0, &[]).nodes)
         {

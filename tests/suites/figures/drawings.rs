@@ -2,16 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::experiment::Run;
-use netsplit_core::internal::replay::Blueprint;
-use netsplit_core::internal::replay::drawing::{self, Drawing, Stop, Style};
-use netsplit_core::internal::replay::{Query, figure_for, opening_figure};
-use netsplit_core::presets;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{Document, changed};
-use netsplit_core::time::Instant;
-use netsplit_picture::diagram::Marks;
-use netsplit_picture::internal::{Sheet, design_diagram};
+use netsplit_base::time::Instant;
+use netsplit_labs::presets;
+use netsplit_picture::diagram::{Diagram, Marks};
+use netsplit_picture::layout::Sheet;
+use netsplit_replay::figures::architecture::blueprint::Blueprint;
+use netsplit_replay::figures::cursor::Query;
+use netsplit_replay::figures::drawing::{self, Drawing, Stop, Style};
+use netsplit_replay::figures::opening::opening_figure;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -25,7 +27,7 @@ pub(super) fn run_lab(id: &str, settings: &[(&str, &str)]) -> (Run, Replay) {
 }
 
 pub(super) fn drawing_at(replay: &Replay, query: impl Into<Query>, seconds: f64) -> Drawing {
-    drawing::of(&figure_for(replay, &query.into(), Instant::from_secs(seconds)).expect("offered"))
+    drawing::of(&replay.figure_for(&query.into(), Instant::from_secs(seconds)).expect("offered"))
         .clone()
 }
 
@@ -79,7 +81,7 @@ fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
 fn the_callout_follows_the_run() {
     let callout = |id, settings: &[_], figure, seconds| {
         let (run, replay) = run_lab(id, settings);
-        netsplit_core::internal::analysis::measure_causes(&replay, &run);
+        netsplit_analysis::diagnosis::measure_causes(&replay, &run);
         drawing_at(&replay, figure, seconds).callout.text
     };
     assert_eq!(callout("start", &[], "system", 8.0), "All requests succeed");
@@ -157,8 +159,11 @@ fn five_nodes_fit_a_blog_column_and_a_phone() {
     let frame = Replay::first_frame(&run.plan, &run.recording, Instant::from_secs(5.0));
     let topology = &run.summary.topology;
     for size in [(624.0, 300.0), (360.0, 340.0)] {
-        let diagram =
-            design_diagram(topology.clone(), Blueprint::of(&five_node_design(), None), Vec::new());
+        let diagram = Diagram::of_design(
+            topology.clone(),
+            Blueprint::of(&five_node_design(), None),
+            Vec::new(),
+        );
         let scene = diagram.draw(&Sheet::fixed(size, &[]), &frame, &Marks::default()).scene;
         assert_eq!((scene.width, scene.height), size);
         let texts = super::text_boxes(&scene.elements);

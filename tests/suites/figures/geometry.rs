@@ -1,17 +1,19 @@
 //! The system figure and the diagram fit their column, keep their nodes in place, and show where those run.
 
-use netsplit_core::experiment::Run;
-use netsplit_core::internal::analysis::measure_causes;
-use netsplit_core::internal::replay::{Blueprint, SYSTEM, figure_for};
-use netsplit_core::internal::scenario::as_lab;
-use netsplit_core::presets;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::time::Instant;
-use netsplit_picture::diagram::Marks;
+use netsplit_analysis::diagnosis::measure_causes;
+use netsplit_base::time::Instant;
+use netsplit_labs::presets;
+use netsplit_picture::diagram::{Diagram, Marks};
+use netsplit_picture::figure::draw_figure;
 use netsplit_picture::geometry::{Point, Rect};
-use netsplit_picture::internal::{Sheet, design_diagram, draw_figure};
+use netsplit_picture::layout::Sheet;
 use netsplit_picture::scene::Scene;
+use netsplit_replay::figures::architecture::blueprint::Blueprint;
+use netsplit_replay::figures::system::SYSTEM;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::built_in::as_lab;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::{labs, seeds};
 use rayon::prelude::*;
@@ -115,7 +117,7 @@ impl Pictures {
         let topology = &self.run.summary.topology;
         let sheet = self.sheet(width);
         let figure = self.replay.figure(SYSTEM, at).expect("the design has a client");
-        let diagram = design_diagram(topology.clone(), self.blueprint.clone(), Vec::new());
+        let diagram = Diagram::of_design(topology.clone(), self.blueprint.clone(), Vec::new());
         let marks = Marks { interactive: true, ..Marks::default() };
         [
             draw_figure(&figure, &sheet, true).scene,
@@ -125,9 +127,10 @@ impl Pictures {
 
     fn problems(&self, name: &str, seconds: f64) -> Vec<String> {
         let nodes = self.run.summary.topology.nodes.len();
-        let playing =
-            figure_for(&self.replay, &playback_query(SYSTEM), Instant::from_secs(seconds))
-                .expect("offered");
+        let playing = self
+            .replay
+            .figure_for(&playback_query(SYSTEM), Instant::from_secs(seconds))
+            .expect("offered");
         let mut problems = Vec::new();
         for (width, max_height) in
             [(390.0, f64::MAX), (624.0, if nodes <= 5 { 400.0 } else { f64::MAX }), (840.0, 900.0)]
@@ -324,7 +327,7 @@ fn an_authors_positions_win() {
 fn a_large_system_opens_only_the_path_to_its_problem() {
     let pictures = Pictures::of_lab(seeded_design(1, 32));
     let figure = pictures.replay.figure(SYSTEM, Instant::from_secs(2.0)).expect("offered");
-    let cards = &netsplit_core::internal::replay::drawing::of(&figure).cards;
+    let cards = &netsplit_replay::figures::drawing::of(&figure).cards;
     let open: Vec<_> = cards.iter().filter(|card| !card.is_small).collect();
     assert!(cards.len() == 32 && open.len() < 8 && open.iter().any(|card| card.is_down));
     let [scene, _] = pictures.at(2.0, 840.0);

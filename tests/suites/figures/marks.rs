@@ -1,6 +1,6 @@
 //! The subject of a lesson has a mark in its figure, and the mark is true of the run.
 
-use netsplit_core::internal::replay::drawing::{Bar, Drawing, Style};
+use netsplit_replay::figures::drawing::{Bar, Drawing, Style};
 
 use super::drawings::{drawing_at, run_lab};
 

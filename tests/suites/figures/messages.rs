@@ -1,10 +1,10 @@
 //! Stepping visits the run's real messages, and losing one does what its menu says. The trace is the oracle.
 
-use netsplit_core::internal::replay::drawing::{Delivery, Message};
-use netsplit_core::recording::TraceEvent;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::time::Span;
+use netsplit_base::time::Span;
+use netsplit_engine::recording::TraceEvent;
+use netsplit_replay::figures::message::{Delivery, Message};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::json;
 

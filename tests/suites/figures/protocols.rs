@@ -1,13 +1,14 @@
 //! The figures of Raft, Paxos, quorums, failover and two-phase commit show what their protocols did.
 
-use netsplit_core::block::Block;
-use netsplit_core::experiment::Run;
-use netsplit_core::internal::analysis::measure_causes;
-use netsplit_core::internal::replay::drawing::{Delivery, Drawing, Lane, Style};
-use netsplit_core::internal::replay::{Focus, Query, episode};
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::vocabulary::Observed;
+use netsplit_analysis::diagnosis::measure_causes;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_formats::block::Block;
+use netsplit_replay::figures::cursor::{Focus, Query};
+use netsplit_replay::figures::drawing::{Drawing, Lane, Style};
+use netsplit_replay::figures::message::Delivery;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -31,7 +32,7 @@ fn run_store(replication: &Value, latency: &str, reads: &str, faults: &Value) ->
 fn still_frames((run, replay): &(Run, Replay), id: &str) -> Vec<Drawing> {
     let still = |request| {
         let focus = Focus::request(&run.recording, request);
-        let at = episode(replay, id, focus?)?.still.as_secs();
+        let at = replay.episode(id, focus?)?.still.as_secs();
         let drawing = drawing_at(replay, Query::following(id, focus), at);
         for message in drawing.all_messages() {
             assert_ne!(message.delivery, Delivery::Untraced, "{message:?}");
@@ -377,10 +378,10 @@ fn a_restarted_coordinator_is_not_in_its_prepare_phase() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_snapshot_overwrites_no_entry() {
-    let document = netsplit_core::presets::find("raft-replication").unwrap().document();
+    let document = netsplit_labs::presets::find("raft-replication").unwrap().document();
     let mut snapshots = 0;
     for step in &document.scenario().unwrap().story.tries.0 {
-        let run = labs::run(&netsplit_core::scenario::changed(&document, &step.set).unwrap(), 1);
+        let run = labs::run(&netsplit_scenario::editing::changed(&document, &step.set).unwrap(), 1);
         let replay = Replay::new(run.plan, run.recording.clone());
         let observations = run.recording.observations.iter();
         for seen in observations.filter(|seen| matches!(seen.what, Observed::Installed { .. })) {

@@ -1,13 +1,15 @@
 //! The request figure shows each mechanism and its fix, with numbers that agree with the scenario and the recording.
 
-use netsplit_core::figures::request::{Lane, LatencyCategory, RequestTrace};
-use netsplit_core::figures::{Detail, Figure};
-use netsplit_core::internal::replay::{Query, figure_for};
-use netsplit_core::internal::session::{Finder, FindingOptions};
-use netsplit_core::replay::Replay;
-use netsplit_core::time::Instant;
-use netsplit_core::{presets, scenario};
+use netsplit_base::time::Instant;
+use netsplit_labs::presets;
 use netsplit_picture::figure;
+use netsplit_replay::figures::cursor::Query;
+use netsplit_replay::figures::request::latency_category::LatencyCategory;
+use netsplit_replay::figures::request::{Lane, RequestTrace};
+use netsplit_replay::figures::{Detail, Figure};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::{editing, scenario};
+use netsplit_session::finding::{Finder, FindingOptions};
 use netsplit_tests::labs;
 
 use super::{drawing_problems, text_boxes};
@@ -15,7 +17,7 @@ use super::{drawing_problems, text_boxes};
 fn lab_with_settings(lab: &str, settings: &[(&str, &str)]) -> scenario::Document {
     let mut document = presets::find(lab).expect("a lab").document();
     for (name, value) in settings {
-        scenario::apply(&mut document, name, value).expect("a control");
+        editing::apply(&mut document, name, value).expect("a control");
     }
     document
 }
@@ -30,7 +32,7 @@ struct RequestFigure(Figure, RequestTrace);
 impl RequestFigure {
     fn at(replay: &Replay, query: impl Into<Query>, seconds: f64) -> Self {
         let figure =
-            figure_for(replay, &query.into(), Instant::from_secs(seconds)).expect("offered");
+            replay.figure_for(&query.into(), Instant::from_secs(seconds)).expect("offered");
         assert_eq!(drawing_problems(&figure), [""; 0]);
         let Detail::Request(trace) = figure.detail.clone() else {
             panic!("{} is not a request figure", figure.name.id);

@@ -1,15 +1,16 @@
 //! The system figure and its relatives show bulkheads, breakers and causes as the run has them, and keep their words legible.
 
-use netsplit_core::experiment::{self, Run};
-use netsplit_core::internal::analysis::measure_causes;
-use netsplit_core::internal::replay::drawing::{Card, Content, Drawing, Style};
-use netsplit_core::internal::replay::{Query, figure_for};
-use netsplit_core::internal::scenario::as_lab;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::time::Instant;
+use netsplit_analysis::diagnosis::measure_causes;
+use netsplit_analysis::experiment;
+use netsplit_base::time::Instant;
 use netsplit_picture::figure;
 use netsplit_picture::scene::{Element, Scene, Shape};
+use netsplit_replay::figures::cursor::Query;
+use netsplit_replay::figures::drawing::{Card, Content, Drawing, Style};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::built_in::as_lab;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -50,7 +51,7 @@ fn draw_scene(
     (width, height): (f64, f64),
 ) -> Scene {
     figure::draw(
-        &figure_for(replay, &query.into(), Instant::from_secs(seconds)).expect("offered"),
+        &replay.figure_for(&query.into(), Instant::from_secs(seconds)).expect("offered"),
         width,
         height,
     )
@@ -93,10 +94,10 @@ fn a_callout_names_no_node_that_its_figure_leaves_out() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn no_request_is_rejected_beside_a_limiter_that_has_tokens() {
-    let document = netsplit_core::presets::find("rate-limiting").unwrap().document();
+    let document = netsplit_labs::presets::find("rate-limiting").unwrap().document();
     let mut rejection_count = 0;
     for step in &document.scenario().unwrap().story.tries.0 {
-        let run = labs::run(&netsplit_core::scenario::changed(&document, &step.set).unwrap(), 1);
+        let run = labs::run(&netsplit_scenario::editing::changed(&document, &step.set).unwrap(), 1);
         let replay = Replay::new(run.plan, run.recording);
         for moment in 0..200 {
             let drawing = drawing_at(

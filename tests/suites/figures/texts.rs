@@ -1,16 +1,17 @@
 //! The texts of figures and of the narration agree with their run. `--full` takes every try; the default is each lab's first.
 
-use netsplit_core::experiment::Run;
-use netsplit_core::figures::queue::Message;
-use netsplit_core::figures::{Body, Figure};
-use netsplit_core::link::Link;
-use netsplit_core::panel::Tone;
-use netsplit_core::presets;
-use netsplit_core::replay::{Replay, narration};
-use netsplit_core::scenario::{Document, changed};
-use netsplit_core::summary::Summary;
-use netsplit_core::time::Instant;
+use netsplit_base::panel::Tone;
+use netsplit_base::summary::Summary;
+use netsplit_base::time::Instant;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
 use netsplit_picture::figure;
+use netsplit_replay::figures::queue::Message;
+use netsplit_replay::figures::{Body, Figure};
+use netsplit_replay::replay::{Replay, narration};
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::{is_full, labs};
 use rayon::prelude::*;
 

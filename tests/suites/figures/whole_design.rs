@@ -1,15 +1,18 @@
 //! A design opens on its whole architecture. Its path has every detail, and the rest states only the author's facts and the run's.
 
-use netsplit_core::figures::Figure;
-use netsplit_core::internal::analysis::measure_causes;
-use netsplit_core::internal::replay::drawing::{self, Emphasis, Involvement};
-use netsplit_core::internal::replay::{Continuity, Gesture, SYSTEM, figure_for, set_highlight};
-use netsplit_core::internal::session::{Finding, FindingOptions};
-use netsplit_core::replay::Replay;
-use netsplit_core::time::Instant;
+use netsplit_analysis::diagnosis::measure_causes;
+use netsplit_base::time::Instant;
+use netsplit_picture::figure::draw_figure;
 use netsplit_picture::geometry::Rect;
-use netsplit_picture::internal::{Sheet, draw_figure};
+use netsplit_picture::layout::Sheet;
 use netsplit_picture::scene::Scene;
+use netsplit_replay::figures::continuity::{Continuity, Gesture};
+use netsplit_replay::figures::design::Involvement;
+use netsplit_replay::figures::drawing::Emphasis;
+use netsplit_replay::figures::system::SYSTEM;
+use netsplit_replay::figures::{Figure, drawing};
+use netsplit_replay::replay::Replay;
+use netsplit_session::finding::{Finding, FindingOptions};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -34,7 +37,7 @@ impl Opened {
             Finding::of(&document, &run, &FindingOptions::default()).expect("a valid design");
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
         measure_causes(&replay, &run);
-        set_highlight(&replay, finding.highlight());
+        replay.set_highlight(finding.highlight());
         Self { replay, finding }
     }
 
@@ -161,7 +164,7 @@ fn a_rare_path_is_never_without_requests_for_long() {
     let opened = Opened::of(&shop(&slow, "p99 of checkout <= 100ms"));
     let has_request = |tenth: u32| {
         let at = Instant::from_secs(f64::from(tenth) / 10.0);
-        let figure = figure_for(&opened.replay, &playback_query(SYSTEM), at).expect("offered");
+        let figure = opened.replay.figure_for(&playback_query(SYSTEM), at).expect("offered");
         let drawing = drawing::of(&figure);
         let on_wires = drawing.tokens.iter().filter(|token| token.is_on_wire);
         on_wires.map(|token| &drawing.wires[token.place as usize]).any(|wire| {

@@ -6,18 +6,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use netsplit_core::events::EventChange;
-use netsplit_core::experiment;
-use netsplit_core::plan::Plan;
-use netsplit_core::random::Seed;
-use netsplit_core::recording::{Observation, Recording, TraceEvent};
-use netsplit_core::simulation::Simulation;
-use netsplit_core::time::Span;
-use netsplit_core::transactions::saga::{Phase, SagaOutcome};
-use netsplit_core::transactions::two_phase::{BranchState, Decision};
-use netsplit_core::vocabulary::{
+use netsplit_base::random::Seed;
+use netsplit_base::time::Span;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Observation, Recording, TraceEvent};
+use netsplit_engine::simulation::Simulation;
+use netsplit_engine::vocabulary::{
     CommitmentChange, Observed, Outcome, ReportName, SagaChange, TransactionChange,
 };
+use netsplit_machines::events::EventChange;
+use netsplit_machines::transactions::saga::{Phase, SagaOutcome};
+use netsplit_machines::transactions::two_phase::{BranchState, Decision};
+use netsplit_scenario::runner;
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -60,7 +60,7 @@ pub(super) fn audit(design: &Design, seed: u32, judged_run: &Recording) -> Audit
             json!({ "fault": "set", "at": millis(DURATION_MS + 1), "path": path, "value": "0%" }),
         );
     }
-    let mut plan = experiment::plan(&labs::document(scenario)).expect("a valid scenario");
+    let mut plan = runner::plan(&labs::document(scenario)).expect("a valid scenario");
     // Disable rate limiting in the trace, so that it records every balance change.
     plan.tracing.load_gap = Span::ZERO;
     let plan = Arc::new(plan);

@@ -1,8 +1,8 @@
 //! Tests sagas in which the atomicity check cannot match a step to its compensation. The verdict may be inconclusive, but must never contradict the
 //! data.
 
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::vocabulary::Verb;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::vocabulary::Verb;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use rayon::prelude::*;

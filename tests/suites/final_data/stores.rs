@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_core::evaluation;
-use netsplit_core::observer::EvaluationContext;
-use netsplit_core::recording::{ClientRequest, Recording};
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::vocabulary::{Observed, ReplicaRole, Verb};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::recording::{ClientRequest, Recording};
+use netsplit_engine::vocabulary::{Observed, ReplicaRole, Verb};
+use netsplit_scenario::evaluation;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use rayon::prelude::*;

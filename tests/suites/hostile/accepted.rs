@@ -1,8 +1,9 @@
 //! Tests that unusual but valid scenarios terminate and account for every request.
 
-use netsplit_core::experiment::{self, Run};
-use netsplit_core::scenario::Document;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::experiment;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 #[cfg(target_arch = "wasm32")]
@@ -19,7 +20,7 @@ fn assert_terminates(name: &str, document: Document) {
     let summary = with_timeout(name, move || {
         let plan = labs::plan(&document).unwrap_or_else(|issues| panic!("refused: {issues}"));
         let recording = labs::simulation(&document, 1).with_budget(EVENT_BUDGET).run();
-        experiment::evaluate_recording(&plan, &recording)
+        runner::evaluate_recording(&plan, &recording)
     });
     for verdict in &summary.verdicts {
         let is_undecidable =

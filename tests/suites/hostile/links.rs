@@ -1,7 +1,7 @@
 //! Broken links load their valid parts and report the problems of the rest.
 
-use netsplit_core::link::{DEFAULT_LAB, Link, pack, unpack};
-use netsplit_core::presets;
+use netsplit_labs::link::{DEFAULT_LAB, Link, pack, unpack};
+use netsplit_labs::presets;
 use netsplit_tests::dice::Dice;
 use serde_json::{Value, json};
 #[cfg(target_arch = "wasm32")]

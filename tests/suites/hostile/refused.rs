@@ -1,8 +1,8 @@
 //! Tests that invalid scenarios are rejected with the expected error path and message.
 
-use netsplit_core::params::Issue;
-use netsplit_core::presets;
-use netsplit_core::scenario::Document;
+use netsplit_base::params::Issue;
+use netsplit_labs::presets;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Map, Value, json};
 #[cfg(target_arch = "wasm32")]
 use wasm_bindgen_test::wasm_bindgen_test as test;

@@ -1,11 +1,11 @@
 //! Small histories with a known anomaly, with nothing to check, or with an option that decides the verdict.
 
-use netsplit_core::history::Keys;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::checker::{CheckOptions, check, parse_and_check};
-use netsplit_core::verdicts::isolation::IsolationLevel;
-use netsplit_core::verdicts::linearizability::{FailedCas, Nil};
-use netsplit_core::verdicts::workloads::WORKLOADS;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::history::Keys;
+use netsplit_checker::verdicts::checker::{CheckOptions, check, parse_and_check};
+use netsplit_checker::verdicts::isolation::IsolationLevel;
+use netsplit_checker::verdicts::linearizability::{FailedCas, Nil};
+use netsplit_checker::verdicts::workloads::WORKLOADS;
 
 /// Builds a single-process EDN history from operations separated by `;`. Each operation is a completion type, a function and a value.
 fn edn_history(operations: &str) -> String {

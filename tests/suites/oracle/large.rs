@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::checker::{CheckOptions, CheckedHistory, Report, check};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::verdicts::checker::{CheckOptions, CheckedHistory, Report, check};
 use netsplit_tests::dice::Dice;
 
 /// A multi-version database under a random workload of transactions with 1 to 4 operations, half of them blind writes.

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::checker::{CheckOptions, CheckedHistory, ConsistencyModel, check};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::verdicts::checker::{CheckOptions, CheckedHistory, ConsistencyModel, check};
 
 /// Returns the number of histories to generate per model.
 pub(super) fn history_count() -> u64 {

@@ -1,7 +1,7 @@
 //! Properties of random architectures. `NETSPLIT_SEEDS` sets their number.
 
-use netsplit_core::summary::Summary;
-use netsplit_core::unit::Unit;
+use netsplit_base::summary::Summary;
+use netsplit_base::unit::Unit;
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::architecture::light::LightDesign;
 use netsplit_tests::seeds;

@@ -1,7 +1,7 @@
 //! Tests that three-zone deployments and the design templates survive the loss of any one zone.
 
-use netsplit_core::guidance::design;
-use netsplit_core::guidance::guide::guide;
+use netsplit_analysis::guidance::design;
+use netsplit_analysis::guidance::guide::guide;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 

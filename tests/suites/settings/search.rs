@@ -9,9 +9,10 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use netsplit_core::params::{Field, Kind, Param};
-use netsplit_core::scenario::{self, Document};
-use netsplit_core::{experiment, presets};
+use netsplit_base::params::{Field, Kind, Param};
+use netsplit_labs::presets;
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::{editing, runner};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -42,7 +43,7 @@ fn candidate_scenarios() -> Vec<Document> {
     for lab in presets::all().iter().map(presets::Preset::document) {
         let experiments = lab.scenario().expect("a lab").story.tries.0.clone();
         documents
-            .extend(experiments.iter().filter_map(|step| scenario::changed(&lab, &step.set).ok()));
+            .extend(experiments.iter().filter_map(|step| editing::changed(&lab, &step.set).ok()));
         documents.push(lab);
     }
     let folder =
@@ -58,7 +59,7 @@ fn candidate_scenarios() -> Vec<Document> {
         for key in ["controls", "claims", "story"] {
             document.set(key, Value::Null).ok()?;
         }
-        let events = experiment::plan(&document).ok()?.expected.events;
+        let events = runner::plan(&document).ok()?.expected.events;
         (events <= MAX_EVENTS).then(|| ((events as u64, document.text()), document))
     });
     keyed_by_cost.collect::<BTreeMap<_, _>>().into_values().collect()
@@ -148,13 +149,13 @@ fn distant_values(param: &Param, current: &Value) -> Vec<Value> {
 /// The results of a run, and whether a notice says that the setting at `path`, or its group, has no effect.
 fn results_and_notice(document: &Document, path: &str) -> Option<(Vec<(String, String)>, bool)> {
     let plan =
-        experiment::plan(document).ok().filter(|plan| plan.expected.events <= 4.0 * MAX_EVENTS)?;
+        runner::plan(document).ok().filter(|plan| plan.expected.events <= 4.0 * MAX_EVENTS)?;
     let mut notices = plan.notices.iter();
     let is_reported = notices.any(|notice| {
         format!("{path}.").starts_with(&format!("{}.", notice.path))
             && notice.problem.contains("no effect")
     });
-    Some((labs::figures(&experiment::summarise(document, 1).ok()?), is_reported))
+    Some((labs::figures(&runner::summarise(document, 1).ok()?), is_reported))
 }
 
 /// Returns whether changing the key affects the results, and whether it gets a "no effect" notice. Returns `None` if no other value is valid.

@@ -1,6 +1,6 @@
 //! The designs under test: the system of each node kind in `composition.json`, and the variants and policies of `designs.json`.
 
-use netsplit_core::scenario::{self, Document};
+use netsplit_scenario::scenario::{self, Document};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 

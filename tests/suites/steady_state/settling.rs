@@ -2,8 +2,9 @@
 //!
 //! Most settings matter only under faults, so both runs get the same faults in the measurement window.
 
-use netsplit_core::params::Kind;
-use netsplit_core::scenario::{ControlState, Document, Widget, apply, parameters};
+use netsplit_base::params::Kind;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::{ControlState, Document, Widget, parameters};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::{intervention, labs};
 use rayon::prelude::*;

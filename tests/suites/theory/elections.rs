@@ -3,11 +3,11 @@
 //! The paper gives numbers for only a few curves, but shows their order: elections are faster when timeouts are more random, and when they are shorter
 //! (Ongaro and Ousterhout 2014, section 9.3).
 
-use netsplit_core::panel::Badge;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
-use netsplit_core::time::Instant;
-use netsplit_core::validation::{TOPICS, Topic};
+use netsplit_analysis::validation::{TOPICS, Topic};
+use netsplit_base::panel::Badge;
+use netsplit_base::time::Instant;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::json;
 

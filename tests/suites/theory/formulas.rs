@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::validation::{TOPICS, Topic};
+use netsplit_analysis::validation::{TOPICS, Topic};
 
 /// The relative precision of the table's values. They have six digits, or four if the source publishes only four.
 const RELATIVE_PRECISION: f64 = 1e-5;

@@ -1,7 +1,7 @@
 //! Tests open-loop and closed-loop workloads against theory.
 
-use netsplit_core::experiment::Run;
-use netsplit_core::scenario::Document;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -70,7 +70,7 @@ fn idle_latency_is_the_exact_sum_of_its_delays() {
         .recording
         .operations
         .iter()
-        .filter_map(netsplit_core::recording::ClientRequest::latency);
+        .filter_map(netsplit_engine::recording::ClientRequest::latency);
     let latencies: Vec<_> = request_latencies.map(|latency| latency.0).collect();
     assert_eq!(latencies.len(), 100);
     assert!(latencies.iter().all(|latency| *latency == expected), "{latencies:?} {expected}");

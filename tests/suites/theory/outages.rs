@@ -3,11 +3,11 @@
 //! Uptime and downtime are exponentially distributed with means MTTF and MTTR. In the long run, a process fails once every MTTF + MTTR, and its
 //! availability is MTTF / (MTTF + MTTR). The probability that two processes are both down is the product of their downtime ratios.
 
-use netsplit_core::experiment::Run;
-use netsplit_core::recording::TraceEvent;
-use netsplit_core::scenario::Document;
-use netsplit_core::time::Span;
-use netsplit_core::vocabulary::Status;
+use netsplit_base::status::Status;
+use netsplit_base::time::Span;
+use netsplit_engine::recording::TraceEvent;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::json;
 

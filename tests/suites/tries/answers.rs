@@ -1,9 +1,9 @@
 //! Every figure in a step's answer is a number that the step shows, or one of its settings.
 
-use netsplit_core::internal::analysis::fits_statement;
-use netsplit_core::presets;
-use netsplit_core::scenario::{Document, StepTarget, Try};
-use netsplit_core::summary::{Metric, Summary};
+use netsplit_analysis::diagnosis::fits_statement;
+use netsplit_base::summary::{Metric, Summary};
+use netsplit_labs::presets;
+use netsplit_scenario::scenario::{Document, StepTarget, Try};
 
 use super::StepResult;
 

@@ -1,14 +1,14 @@
 //! Each beat of a written text lies in its loop, and names marks that are drawn there.
 
-use netsplit_core::experiment::validate_tries;
-use netsplit_core::figures::Figure;
-use netsplit_core::internal::model::Subject;
-use netsplit_core::internal::replay::Beats;
-use netsplit_core::internal::replay::drawing::{self, Prominence, Style};
-use netsplit_core::internal::scenario::Lesson;
-use netsplit_core::internal::session::{Finder, FindingOptions};
-use netsplit_core::presets;
-use netsplit_core::scenario::Document;
+use netsplit_analysis::experiment::validate_tries;
+use netsplit_labs::presets;
+use netsplit_labs::subject::Subject;
+use netsplit_replay::figures::beats::{Beats, Prominence};
+use netsplit_replay::figures::drawing::Style;
+use netsplit_replay::figures::{Figure, drawing};
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::lesson::Lesson;
+use netsplit_session::finding::{Finder, FindingOptions};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -170,7 +170,7 @@ fn a_lone_abort_is_red_and_its_lost_commits_are_one_arrow() {
 fn a_step_that_cures_a_harm_shows_an_operation_that_had_it() {
     for (id, number) in [("quorum", 8), ("multi-leader", 4), ("out-of-order-events", 2)] {
         let lab = presets::find(id).expect("a lab").document();
-        let before = netsplit_core::internal::session::step_comparison(&lab, number - 1).unwrap();
+        let before = netsplit_session::finding::step_comparison(&lab, number - 1).unwrap();
         let brief = FindingOptions { step: Some(number - 1), ..FindingOptions::default() };
         let harmed = Screen::with_brief(&mut Finder::default(), &before, None, &brief).still_frame;
         let cured = Screen::of_answer(id, number).still_frame;

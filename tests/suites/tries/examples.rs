@@ -7,23 +7,24 @@ mod screens;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use netsplit_core::experiment::Run;
-use netsplit_core::figures::Figure;
-use netsplit_core::internal::analysis::measure_causes;
-use netsplit_core::internal::model::Subject;
-use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
-use netsplit_core::internal::replay::{
-    Continuity, FinalState, Gesture, Occurrence, figure_for, occurrence,
-};
-use netsplit_core::internal::session::{
-    Finder, Finding, FindingOptions, all_controls, coarse_scale,
-};
-use netsplit_core::link::Link;
-use netsplit_core::presets;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{Document, apply};
-use netsplit_core::session::{Design, OpenedLink};
-use netsplit_core::time::Instant;
+use netsplit_analysis::diagnosis::measure_causes;
+use netsplit_base::time::Instant;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_labs::subject::Subject;
+use netsplit_replay::figures::continuity::{Continuity, Gesture};
+use netsplit_replay::figures::drawing::{Drawing, Style};
+use netsplit_replay::figures::episode::FinalState;
+use netsplit_replay::figures::example::Occurrence;
+use netsplit_replay::figures::{Figure, drawing};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
+use netsplit_session::finding::{Finder, Finding, FindingOptions};
+use netsplit_session::session::curves::coarse_scale;
+use netsplit_session::session::simple_view::all_controls;
+use netsplit_session::session::{Design, OpenedLink};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 
@@ -48,8 +49,8 @@ impl Still {
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
         measure_causes(&replay, &run);
         let figure =
-            figure_for(&replay, &clip.query(id, clip.still, false), Instant::from_secs(clip.still));
-        let found = occurrence(&replay, id, clip.example().expect("an example")).expect("a figure");
+            replay.figure_for(&clip.query(id, clip.still, false), Instant::from_secs(clip.still));
+        let found = replay.occurrence(id, clip.example().expect("an example")).expect("a figure");
         Self { run, figure: Rc::new(figure.expect("a figure")), found }
     }
 
@@ -247,11 +248,8 @@ fn a_harm_that_the_example_lacks_is_shown_on_request() {
     let mut find = |options: &FindingOptions| {
         let finding = finder.find(&document, &run, Some(&before), options).unwrap();
         let Finding { clip, figure, .. } = &finding;
-        let still = figure_for(
-            &replay,
-            &clip.query(figure, clip.still, false),
-            Instant::from_secs(clip.still),
-        );
+        let still = replay
+            .figure_for(&clip.query(figure, clip.still, false), Instant::from_secs(clip.still));
         (drawing::of(&still.unwrap()).callout.style == Style::Bad, finding)
     };
     let (is_stale, kept) = find(&opening.keeping());

@@ -1,21 +1,21 @@
 //! One finding drives each screen: it has the cause that the step teaches, and its witness is drawn within the loop.
 
-use netsplit_core::experiment::Run;
-use netsplit_core::figures::Figure;
-use netsplit_core::internal::analysis::measure_causes;
-use netsplit_core::internal::model::Subject;
-use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
-use netsplit_core::internal::replay::{Focus, Query, figure_for};
-use netsplit_core::internal::scenario::Lesson;
-use netsplit_core::internal::session::{
-    Finder, Finding, FindingOptions, opening_metrics, step_comparison, step_rival, worst_run,
-};
-use netsplit_core::link::Link;
-use netsplit_core::presets;
-use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{Document, changed};
-use netsplit_core::session::{OpenedLink, SpeedProfile};
-use netsplit_core::time::Instant;
+use netsplit_analysis::diagnosis::measure_causes;
+use netsplit_base::time::Instant;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_labs::subject::Subject;
+use netsplit_replay::figures::cursor::{Focus, Query};
+use netsplit_replay::figures::drawing::{Drawing, Style};
+use netsplit_replay::figures::{Figure, drawing};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::lesson::Lesson;
+use netsplit_session::finding::subjects::{opening_metrics, worst_run};
+use netsplit_session::finding::{Finder, Finding, FindingOptions, step_comparison};
+use netsplit_session::session::{OpenedLink, SpeedProfile, step_rival};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -74,7 +74,7 @@ impl Screen {
         let mut fitted_callouts = Vec::new();
         let figure_at = |at, is_playing| {
             let query = clip.query(&finding.figure, at, is_playing);
-            figure_for(&replay, &query, Instant::from_secs(at))
+            replay.figure_for(&query, Instant::from_secs(at))
         };
         let mut draw = |at, is_playing| {
             let figure = figure_at(at, is_playing);
@@ -375,13 +375,13 @@ fn a_failed_check_shows_its_counterexample() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_read_inversion_draws_both_reads_under_a_red_headline() {
-    let document = netsplit_core::link::Link::open("lab=quorum&r=3", "").document;
+    let document = netsplit_labs::link::Link::open("lab=quorum&r=3", "").document;
     let run = labs::run(&document, 1);
     let brief = FindingOptions::about(Subject::Check("linearizable".to_owned()));
     let Finding { clip, figure, .. } = Finding::of(&document, &run, &brief).unwrap();
     let query = clip.query(&figure, clip.still, false);
     let still =
-        figure_for(&Replay::new(run.plan, run.recording), &query, Instant::from_secs(clip.still));
+        Replay::new(run.plan, run.recording).figure_for(&query, Instant::from_secs(clip.still));
     let still = still.unwrap();
     let drawn = drawing::of(&still);
     assert_eq!(drawn.callout.style, Style::Bad, "{}", drawn.callout.text);
@@ -413,7 +413,7 @@ fn still_callout(run: &Run, Finding { clip, figure, .. }: &Finding) -> String {
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     measure_causes(&replay, run);
     let still =
-        figure_for(&replay, &clip.query(figure, clip.still, false), Instant::from_secs(clip.still));
+        replay.figure_for(&clip.query(figure, clip.still, false), Instant::from_secs(clip.still));
     drawing::of(&still.expect("a figure")).callout.text.clone()
 }
 
@@ -524,7 +524,7 @@ fn no_figure_reports_the_success_of_a_request_that_violates_a_check() {
     for id in ["replicas", "request", "system"] {
         let query = Query::following(id, Focus::request(&run.recording, request));
         let end = run.recording.operations[request as usize].completed;
-        let figure = figure_for(&replay, &query, end).unwrap();
+        let figure = replay.figure_for(&query, end).unwrap();
         let callout = &drawing::of(&figure).callout;
         assert_eq!(callout.style, Style::Bad, "{id}: {}", callout.text);
     }

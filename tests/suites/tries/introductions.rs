@@ -1,17 +1,19 @@
 //! Each page of a lab's introduction describes what its loop shows, in a run with the page's settings.
 
-use netsplit_core::experiment::validate_tries;
-use netsplit_core::figures::DIAGRAM;
-use netsplit_core::internal::analysis::{fits_statement, measure_causes};
-use netsplit_core::internal::model::Subject;
-use netsplit_core::internal::replay::drawing::{self, Delivery};
-use netsplit_core::internal::replay::figure_for;
-use netsplit_core::internal::scenario::{ResolvedPage, is_lab};
-use netsplit_core::internal::session::{Finder, Finding, FindingOptions, page_document};
-use netsplit_core::link::Link;
-use netsplit_core::presets::{self, Preset};
-use netsplit_core::replay::Replay;
-use netsplit_core::time::Instant;
+use netsplit_analysis::diagnosis::{fits_statement, measure_causes};
+use netsplit_analysis::experiment::validate_tries;
+use netsplit_base::time::Instant;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets::{self, Preset};
+use netsplit_labs::subject::Subject;
+use netsplit_replay::figures::drawing;
+use netsplit_replay::figures::message::Delivery;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::DIAGRAM;
+use netsplit_scenario::scenario::built_in::is_lab;
+use netsplit_scenario::scenario::introduction::ResolvedPage;
+use netsplit_session::finding::{Finder, Finding, FindingOptions};
+use netsplit_session::session::introduction::page_document;
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -74,7 +76,7 @@ fn watch(replay: &Replay, finding: &Finding) -> Watched {
     let mut texts = Vec::new();
     for at in times.chain([clip.still]) {
         let query = clip.query(&finding.figure, at, true);
-        let figure = figure_for(replay, &query, Instant::from_secs(at)).expect("the page's figure");
+        let figure = replay.figure_for(&query, Instant::from_secs(at)).expect("the page's figure");
         let drawn = drawing::of(&figure);
         watched.is_moving |= first.get_or_insert_with(|| drawn.clone()) != drawn;
         watched.has_activity |= !drawn.tokens.is_empty() || 0.0 < drawn.now && drawn.now < 1.0;

@@ -1,11 +1,12 @@
 //! Every lab opens on a short written statement that its run bears out.
 
-use netsplit_core::internal::analysis::fits_statement;
-use netsplit_core::internal::model::Subject;
-use netsplit_core::internal::scenario::{Lesson, opening_text, question};
-use netsplit_core::internal::session::{Finding, FindingOptions};
-use netsplit_core::presets::{self, Preset};
-use netsplit_core::summary::Summary;
+use netsplit_analysis::diagnosis::fits_statement;
+use netsplit_base::summary::Summary;
+use netsplit_labs::presets::{self, Preset};
+use netsplit_labs::subject::Subject;
+use netsplit_scenario::scenario::lesson::Lesson;
+use netsplit_scenario::scenario::question::{opening_text, question};
+use netsplit_session::finding::{Finding, FindingOptions};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 

@@ -1,8 +1,9 @@
 //! Playback slows down at the moment that a written text describes, and rests there on the paused picture.
 
-use netsplit_core::internal::replay::drawing::{Drawing, Style};
-use netsplit_core::internal::session::{Clip, Finder, Rest};
-use netsplit_core::session::{Outline, SpeedProfile};
+use netsplit_replay::figures::drawing::{Drawing, Style};
+use netsplit_session::finding::Finder;
+use netsplit_session::finding::clip::Clip;
+use netsplit_session::session::{Outline, Rest, SpeedProfile};
 use serde_json::json;
 
 use super::findings::{Screen, custom_design};

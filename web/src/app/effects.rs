@@ -6,8 +6,8 @@ use std::rc::Rc;
 use gloo_timers::callback::Timeout;
 use netsplit_formats::run_export::Format;
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{Message, Reading, RunQuery, RunRequest};
 use netsplit_session::session::Response;
+use netsplit_session::session::message::{Message, Reading, RunQuery, RunRequest};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 

@@ -1,7 +1,8 @@
 //! The page's URL and the browser history.
 
-use netsplit_model::internal::{check_complete, without_tracking};
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
+use netsplit_labs::link::completeness::check_complete;
+use netsplit_labs::link::tracking::without_tracking;
 use wasm_bindgen::JsValue;
 use web_sys::Location;
 

@@ -2,8 +2,8 @@
 
 use netsplit_base::sort;
 use netsplit_base::time::Span;
-use netsplit_model::scenario::read_json;
 use netsplit_picture::number::trimmed;
+use netsplit_scenario::scenario::read_json;
 use netsplit_session::session::Design;
 use serde_json::{Value, json};
 use yew::prelude::*;
@@ -147,7 +147,7 @@ impl BreakIt<'_> {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_model::link::Link;
+    use netsplit_labs::link::Link;
     use netsplit_session::session::OpenedLink;
 
     use super::*;

@@ -1,14 +1,14 @@
 //! The parameter editor: a slider with a number field, a choice, a switch, or a text field.
 
 use netsplit_base::params::Kind;
-use netsplit_model::scenario::{ControlState, Widget};
-use netsplit_scenario::internal::{PartSetting, PartSlider};
+use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
+use netsplit_scenario::scenario::{ControlState, Widget};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 use crate::store::{Action, ActiveSlider, Dispatch, FieldInput};
 use crate::ui::input_value;
-use netsplit_session::internal::Scale;
+use netsplit_session::session::scale::Scale;
 
 /// Maximum number of options shown as buttons instead of a drop-down list.
 const MAX_BUTTONS: usize = 4;

@@ -1,10 +1,11 @@
 //! Chooses the slider positions that the worker runs speculatively.
 
-use netsplit_session::internal::{CurveQuery, Prefetch, coarse_scale};
 use netsplit_session::session::EditCommand;
+use netsplit_session::session::curves::coarse_scale;
+use netsplit_session::session::prefetch::{CurveQuery, Prefetch};
 
 use crate::store::{ActiveSlider, State};
-use netsplit_session::internal::Target;
+use netsplit_session::screen::target::Target;
 
 /// The number of positions that are prefetched for a slider in Explore.
 const PANEL_POSITIONS: usize = 48;

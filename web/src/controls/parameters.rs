@@ -2,7 +2,7 @@
 
 use js_sys::futures::spawn_local;
 use netsplit_base::random::Distribution;
-use netsplit_model::scenario::{ControlState, Widget};
+use netsplit_scenario::scenario::{ControlState, Widget};
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
 use wasm_bindgen::JsValue;

@@ -1,10 +1,10 @@
 //! The two sliders of one node, instance or link.
 
 use netsplit_base::topology::Topology;
-use netsplit_model::scenario::ControlState;
-use netsplit_scenario::internal::{PartSetting, PartSlider};
-use netsplit_session::internal::coarse_scale;
+use netsplit_scenario::scenario::ControlState;
+use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
 use netsplit_session::session::Design;
+use netsplit_session::session::curves::coarse_scale;
 use yew::prelude::*;
 
 use super::field::Control;

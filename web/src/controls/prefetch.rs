@@ -1,7 +1,8 @@
 //! Tells the worker what to prefetch, and stops it while the page is off screen.
 
 use gloo_timers::callback::Timeout;
-use netsplit_session::internal::{Message, Prefetch};
+use netsplit_session::session::message::Message;
+use netsplit_session::session::prefetch::Prefetch;
 use yew::prelude::*;
 
 use super::hint;

@@ -2,18 +2,22 @@
 
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::Span;
-use netsplit_model::internal::{is_boundary_name, is_tracking_name, is_view_name};
-use netsplit_model::link::RESERVED_NAMES;
-use netsplit_scenario::internal::value_text;
-use netsplit_session::internal::{all_controls, outcome_word, raised_part_sliders};
+use netsplit_labs::link::completeness::is_boundary_name;
+use netsplit_labs::link::is_view_name;
+use netsplit_labs::link::tracking::is_tracking_name;
+use netsplit_scenario::censoring::value_text;
+use netsplit_scenario::scenario::reserved::RESERVED_NAMES;
 use netsplit_session::session::Design;
+use netsplit_session::session::checks::outcome_word;
+use netsplit_session::session::simple_view::{all_controls, raised_part_sliders};
 use serde_json::Value;
 use wasm_bindgen::prelude::Closure;
 use yew::prelude::*;
 
 use crate::browser::host;
 use crate::browser::theme::Theme;
-use crate::store::{Action, State, StateHandle, Step};
+use crate::store::{Action, State, StateHandle};
+use netsplit_session::screen::lesson::Step;
 
 /// Applies attribute changes from the host element and reports each final result to it. Does nothing without a host.
 #[hook]

@@ -3,7 +3,7 @@
 mod element;
 mod height;
 
-use netsplit_session::internal::question;
+use netsplit_session::session::simple_view::question;
 use yew::prelude::*;
 
 use crate::browser::{address, host};

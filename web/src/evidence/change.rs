@@ -1,7 +1,7 @@
 //! Requests the finding of a run, and offers the search for a fix.
 
 use gloo_timers::callback::Timeout;
-use netsplit_session::internal::Message;
+use netsplit_session::session::message::Message;
 
 use yew::prelude::*;
 

@@ -9,10 +9,11 @@ use super::operations::Operations;
 use super::space_time::SpaceTime;
 use super::state_timelines::{self, StateTimelines};
 use crate::browser;
-use crate::store::{Action, Dispatch, STATE_TIMELINES, StateHandle, Tab};
+use crate::store::{Action, Dispatch, STATE_TIMELINES, StateHandle};
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::quantize_cursor;
+use netsplit_scenario::scenario::Tab;
 
 pub(crate) fn tab_title(tab: Tab) -> &'static str {
     match tab {

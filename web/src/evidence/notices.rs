@@ -1,8 +1,8 @@
 //! Notices about the run, and the reasons why a scenario is invalid.
 
-use netsplit_base::internal::Caveat;
+use netsplit_base::caveat::Caveat;
 use netsplit_base::params::Issue;
-use netsplit_scenario::internal::standard_path;
+use netsplit_scenario::scenario::standard_path;
 use yew::prelude::*;
 
 use crate::store::State;

@@ -1,10 +1,11 @@
 //! Requests the data of the open tab and of the inspected node.
 
-use netsplit_session::internal::{Message, RunQuery};
+use netsplit_session::session::message::{Message, RunQuery};
 use yew::prelude::*;
 
-use crate::store::{StateHandle, Tab};
+use crate::store::StateHandle;
 use crate::workers::session::SessionClient;
+use netsplit_scenario::scenario::Tab;
 
 /// The number of log lines to request around the cursor.
 const LOG_LINES: u32 = 60;

@@ -2,8 +2,8 @@
 
 use netsplit_base::panel::StateTimeline;
 use netsplit_base::summary::Summary;
-use netsplit_model::replay::narration;
 use netsplit_picture::state_timelines;
+use netsplit_replay::replay::narration;
 use yew::prelude::*;
 
 use crate::ui::scene;

@@ -2,7 +2,7 @@
 
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_picture::internal::ValueText;
+use netsplit_picture::stage::value::ValueText;
 use yew::prelude::*;
 
 /// Renders a metric's value, preceded by its value in the earlier run if that differs: `92.9 → 100 %`.

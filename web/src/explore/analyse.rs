@@ -3,7 +3,8 @@
 use yew::prelude::*;
 
 use super::rows;
-use crate::store::{Action, Dialog, Range, StateHandle, Tab, Topic};
+use crate::store::{Action, Dialog, Range, StateHandle, Topic};
+use netsplit_scenario::scenario::Tab;
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     let dispatch = state.dispatcher();

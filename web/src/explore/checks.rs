@@ -1,8 +1,8 @@
 //! The SLOs and checks of the Metrics tab. Each row opens its explanation and its evidence.
 
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_model::scenario::Widget;
-use netsplit_session::internal::{Check, checks};
+use netsplit_scenario::scenario::Widget;
+use netsplit_session::session::checks::{Check, checks};
 use yew::prelude::*;
 
 use super::rows;

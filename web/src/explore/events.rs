@@ -5,9 +5,10 @@ use yew::prelude::*;
 use super::rows;
 use crate::controls::state_tables;
 use crate::evidence::state_timelines;
-use crate::store::{Action, STATE_TIMELINES, Selection, StateHandle, Tab};
+use crate::store::{Action, STATE_TIMELINES, Selection, StateHandle};
 use crate::ui::icon::Icon;
 use crate::ui::labelled_dropdown;
+use netsplit_scenario::scenario::Tab;
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     let dispatch = state.dispatcher();

@@ -1,16 +1,17 @@
 //! The Metrics tab: the checks, every metric in its group, and the charts.
 
-use netsplit_analysis::internal::distinct;
+use netsplit_analysis::distinct::distinct;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_session::internal::{chart_of, has_values, metric_group};
+use netsplit_session::session::metric_groups::{chart_of, has_values, metric_group};
 use yew::prelude::*;
 
 use super::{checks, rows};
 use crate::controls::pin::pin_button;
 use crate::evidence::notices::notices;
 use crate::evidence::value::value_with_previous;
-use crate::store::{Action, Dispatch, StateHandle, Tab};
+use crate::store::{Action, Dispatch, StateHandle};
 use crate::ui::shared::Shared;
+use netsplit_scenario::scenario::Tab;
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     let Some(summary) = state.runs.summary() else {

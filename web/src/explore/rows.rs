@@ -2,7 +2,8 @@
 
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, Tab};
+use crate::store::{Action, Dispatch};
+use netsplit_scenario::scenario::Tab;
 
 /// A row that starts a tool. `is_open` is `Some` if the row also closes the tool.
 pub(super) fn tool(

@@ -1,6 +1,6 @@
 //! The Settings tab: the inspector, the controls, the parts of the design, the faults and the seed.
 
-use netsplit_model::scenario::ControlState;
+use netsplit_scenario::scenario::ControlState;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
@@ -17,7 +17,9 @@ use crate::ui::icon::{Icon, icon_button};
 use crate::ui::lock;
 use crate::ui::setting_name::setting_name;
 use crate::workspace::zones::{Outages, ZonePicker};
-use netsplit_session::internal::{clicked_part, find_control, scripted_faults, step_settings};
+use netsplit_session::screen::target::{
+    clicked_part, find_control, scripted_faults, step_settings,
+};
 
 pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
     let design = state.design();

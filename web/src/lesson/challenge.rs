@@ -1,10 +1,10 @@
 //! The heading of a challenge. `static/challenge.js` draws its goals, grade and hints.
 
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_model::presets::{LearningPath, learning_paths};
-use netsplit_model::scenario::read_json;
-use netsplit_scenario::internal::value_text;
-use netsplit_session::internal::checks;
+use netsplit_labs::presets::{LearningPath, learning_paths};
+use netsplit_scenario::censoring::value_text;
+use netsplit_scenario::scenario::read_json;
+use netsplit_session::session::checks::checks;
 use netsplit_session::session::{Design, Source};
 use serde_json::Value;
 use yew::prelude::*;

@@ -1,7 +1,7 @@
 //! The gallery: every lab, by family.
 
 use js_sys::futures::spawn_local;
-use netsplit_model::presets::{
+use netsplit_labs::presets::{
     GalleryEntry, LearningPath, QUESTIONS, family_title, learning_paths, search_with_keywords,
 };
 use web_sys::HtmlElement;

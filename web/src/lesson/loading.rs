@@ -4,9 +4,11 @@ use std::cell::Cell;
 
 use js_sys::futures::spawn_local;
 use netsplit_base::params::shorten;
-use netsplit_model::link::{DEFAULT_LAB, Link};
-use netsplit_model::presets::{self, GalleryEntry, Revision};
-use netsplit_session::internal::{EditRequest, Message, Reading, ScenarioText};
+use netsplit_labs::link::{DEFAULT_LAB, Link};
+use netsplit_labs::presets::{self, GalleryEntry, Revision};
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
+use netsplit_session::session::EditRequest;
+use netsplit_session::session::message::{Message, Reading};
 use netsplit_session::session::{self, EditCommand, EditResult, OpenedLink, Source};
 use web_sys::Worker;
 use yew::Callback;

@@ -1,9 +1,9 @@
 //! Links along the learning paths.
 
 use js_sys::futures::spawn_local;
-use netsplit_model::link::DEFAULT_LAB;
-use netsplit_model::presets::{LearningPath, learning_paths};
-use netsplit_session::internal::SUBJECTS;
+use netsplit_labs::link::DEFAULT_LAB;
+use netsplit_labs::presets::{LearningPath, learning_paths};
+use netsplit_session::session::simple_view::SUBJECTS;
 use yew::prelude::*;
 
 use super::{loading, progress};

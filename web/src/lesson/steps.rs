@@ -1,18 +1,22 @@
 //! The step card: one short text at a time, with Back and Next.
 
-use netsplit_model::scenario::StepTarget;
-use netsplit_picture::internal::colored_names;
-use netsplit_session::internal::{Heading, Statement, question, step_settings};
+use netsplit_picture::figure::colored_names;
+use netsplit_scenario::scenario::StepTarget;
+use netsplit_session::screen::heading::Heading;
+use netsplit_session::screen::statement::Statement;
+use netsplit_session::screen::target::step_settings;
 use netsplit_session::session::introduction_pages;
+use netsplit_session::session::simple_view::question;
 use yew::prelude::*;
 
 use super::glossary::{Explained, Term};
 use super::path;
 use crate::browser;
-use crate::store::{Action, State, StateHandle, Step};
+use crate::store::{Action, State, StateHandle};
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 /// The pages before the first step: the scenario's question, or else its claim.
 fn opening_pages(state: &State) -> Vec<&str> {

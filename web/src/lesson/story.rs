@@ -5,10 +5,11 @@ use yew::prelude::*;
 
 use super::glossary::{self, Explained, Term};
 use super::{path, progress};
-use crate::store::{Action, Dispatch, StateHandle, Step};
+use crate::store::{Action, Dispatch, StateHandle};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 /// Makes `heading` open the menu, unless the scenario has no story.
 pub(crate) fn menu(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: Html) -> Html {

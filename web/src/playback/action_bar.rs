@@ -1,9 +1,10 @@
 //! The line below the figure: a hint, the narration or the current message, and the buttons that take back changes.
 
-use netsplit_analysis::internal::distinct;
-use netsplit_model::internal::Pictures;
+use netsplit_analysis::distinct::distinct;
+use netsplit_labs::view::Pictures;
 use netsplit_picture::number::trimmed;
-use netsplit_replay::internal::drawing::{self, Message};
+use netsplit_replay::figures::drawing;
+use netsplit_replay::figures::message::Message;
 use yew::prelude::*;
 
 use super::cues::latest_narration;

@@ -1,8 +1,8 @@
 //! Chooses the narration of the displayed run.
 
 use netsplit_base::summary::Summary;
-use netsplit_model::replay::narration;
-use netsplit_session::internal::story_cue;
+use netsplit_replay::replay::narration;
+use netsplit_session::screen::cue::story_cue;
 use netsplit_session::session::Outline;
 
 /// The time and text of the latest event at or before the cursor. While one of the story's cues applies, it takes precedence over the generated
@@ -20,9 +20,9 @@ pub(super) fn latest_narration(
 
 #[cfg(test)]
 mod tests {
-    use netsplit_analysis::experiment;
     use netsplit_base::frame::Frame;
-    use netsplit_model::link::Link;
+    use netsplit_labs::link::Link;
+    use netsplit_scenario::runner;
     use netsplit_session::session::OpenedLink;
 
     use super::*;
@@ -31,7 +31,7 @@ mod tests {
     fn narration_at(query: &str, cursor: f64) -> String {
         let link = Link::open(query, "");
         let state = State::open(&OpenedLink::of(&link).unwrap());
-        let mut run = experiment::run(&link.document, link.seed).unwrap();
+        let mut run = runner::run(&link.document, link.seed).unwrap();
         narration::add(&mut run.summary, &run.plan, &run.recording);
         let result =
             crate::workers::session::RunResult::new(1, run.summary.clone(), Frame::default());

@@ -6,13 +6,16 @@ use std::rc::Rc;
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
-use netsplit_picture::diagram::{Marks, Selected};
-use netsplit_picture::internal::{Diagram as Arranged, Sheet, design_diagram, draw_adjusted};
+use netsplit_picture::diagram::{Diagram as Arranged, Marks, Selected};
+use netsplit_picture::layout::Sheet;
 use netsplit_replay::figures::Figure;
-use netsplit_replay::internal::drawing::Drawing;
-use netsplit_replay::internal::{Beats, Continuity, Gesture, Highlight, LabelChange};
-use netsplit_session::internal::blueprint;
+use netsplit_replay::figures::architecture::blueprint::LabelChange;
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_replay::figures::beats::Beats;
+use netsplit_replay::figures::continuity::{Continuity, Gesture};
+use netsplit_replay::figures::drawing::Drawing;
 use netsplit_session::session::Design;
+use netsplit_session::session::simple_view::blueprint;
 use yew::prelude::*;
 
 use crate::store::{FaultList, Selection};
@@ -76,7 +79,7 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
         props.beats.apply(drawing);
     };
     let drawn = (width > 0.0).then(|| {
-        draw_adjusted(&diagram, &sheet, (&props.frame, &props.highlight), &marks, &keep_cards)
+        diagram.draw_highlighted(&sheet, &props.frame, &marks, &props.highlight, &keep_cards)
     });
     let zoomed = use_zoom(
         &node_ref,
@@ -99,7 +102,7 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
 pub(crate) fn use_arranged(topology: &Topology, design: &Design) -> Rc<Arranged> {
     let tags = FaultList::of(design).tags(topology);
     use_memo((topology.clone(), blueprint(design).clone(), tags), |(topology, blueprint, tags)| {
-        design_diagram(topology.clone(), blueprint.clone(), tags.clone())
+        Arranged::of_design(topology.clone(), blueprint.clone(), tags.clone())
     })
 }
 

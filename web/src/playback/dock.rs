@@ -2,7 +2,8 @@
 
 use netsplit_base::status::Status;
 use netsplit_base::topology::Topology;
-use netsplit_scenario::internal::{PartSetting, PartSlider, region_title};
+use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
+use netsplit_scenario::scenario::phrase::region_title;
 use serde_json::Value;
 use web_sys::Element;
 use yew::prelude::*;
@@ -17,7 +18,7 @@ use crate::ui::focus::focus_after_render;
 use crate::ui::lock;
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries::{FaultDomains, FaultOption};
-use netsplit_replay::internal::drawing::Message;
+use netsplit_replay::figures::message::Message;
 
 /// The fault types that stop a running process.
 const STOPPING_FAULTS: [&str; 3] = ["crash", "restart", "pause"];

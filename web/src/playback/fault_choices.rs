@@ -2,8 +2,9 @@
 
 use netsplit_base::status::Status;
 use netsplit_base::time::Span;
-use netsplit_replay::internal::drawing::{self, Delivery, Drawing, Message};
-use netsplit_session::internal::{MessageTiming, seen_with_faults};
+use netsplit_replay::figures::drawing::{self, Drawing};
+use netsplit_replay::figures::message::{Delivery, Message};
+use netsplit_session::message_fault::{MessageTiming, seen_with_faults};
 use netsplit_session::session::EditCommand;
 use serde_json::{Value, json};
 

@@ -3,8 +3,8 @@
 use netsplit_base::frame::Frame;
 use netsplit_base::status::Status;
 use netsplit_base::summary::Summary;
-use netsplit_model::figures::Figure;
-use netsplit_replay::internal::drawing::Message;
+use netsplit_replay::figures::Figure;
+use netsplit_replay::figures::message::Message;
 use netsplit_session::session::Design;
 use web_sys::Element;
 use yew::prelude::*;

@@ -1,11 +1,13 @@
 //! Draws the figure of a mechanism, such as a hash ring, at the size of its container.
 
-use netsplit_model::figures::Figure;
-use netsplit_picture::figure::SMALLEST;
-use netsplit_picture::internal::{Drawn, Sheet, draw_figure};
+use netsplit_picture::diagram::Drawn;
+use netsplit_picture::figure::{SMALLEST, draw_figure};
+use netsplit_picture::layout::Sheet;
 use netsplit_picture::scene as picture;
-use netsplit_replay::internal::drawing::{self, Message};
-use netsplit_replay::internal::{Beats, Continuity, Gesture};
+use netsplit_replay::figures::beats::Beats;
+use netsplit_replay::figures::continuity::{Continuity, Gesture};
+use netsplit_replay::figures::message::Message;
+use netsplit_replay::figures::{Figure, drawing};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
@@ -17,7 +19,7 @@ use crate::ui::pointer;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::zoom::{Fit, use_zoom};
-use netsplit_session::internal::Target as StepTarget;
+use netsplit_session::screen::target::Target as StepTarget;
 
 const BUTTON_SELECTOR: &str = ".figure :is([data-part], [data-message])";
 

@@ -6,8 +6,8 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
 use netsplit_base::frame::Frame;
-use netsplit_session::internal::Rest;
-use netsplit_session::internal::{Message, RunQuery};
+use netsplit_session::session::Rest;
+use netsplit_session::session::message::{Message, RunQuery};
 use netsplit_session::session::{Response, SpeedProfile};
 
 use crate::browser::{matches_media, now};

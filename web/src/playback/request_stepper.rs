@@ -1,6 +1,6 @@
 //! Buttons that step through the example requests of the request figure. The figure follows the playback cursor, so each step is a seek.
 
-use netsplit_model::figures::{Detail, Figure};
+use netsplit_replay::figures::{Detail, Figure};
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch};

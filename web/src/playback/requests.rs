@@ -3,12 +3,12 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use netsplit_model::figures::DIAGRAM;
-use netsplit_session::internal::{Message, RunQuery};
+use netsplit_scenario::scenario::{DIAGRAM, Tab};
+use netsplit_session::session::message::{Message, RunQuery};
 use yew::prelude::*;
 
 use super::player::{PlaybackParams, Player};
-use crate::store::{Action, Section, State, StateHandle, Tab};
+use crate::store::{Action, Section, State, StateHandle};
 use crate::workers::session::SessionClient;
 
 /// Requests the frame at the cursor after a seek.

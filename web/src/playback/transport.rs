@@ -1,12 +1,12 @@
 //! The controls beside the timeline: step, play, speed and the clock.
 
 use netsplit_picture::number::trimmed;
-use netsplit_replay::internal::drawing;
-use netsplit_session::session::SpeedProfile;
+use netsplit_replay::figures::drawing;
+use netsplit_session::session::{MAX_SPEED, MIN_SPEED, SpeedProfile};
 use yew::prelude::*;
 
 use super::requests::steps_by_message;
-use crate::store::{Action, MAX_SPEED, MIN_SPEED, StateHandle};
+use crate::store::{Action, StateHandle};
 use crate::ui::icon::Icon;
 use crate::ui::input_value;
 use crate::ui::popup::Popup;

@@ -2,15 +2,17 @@
 
 use std::rc::Rc;
 
+use netsplit_analysis::experiment::store::View as PictureView;
 use netsplit_base::frame::Frame;
 use netsplit_base::time::Instant;
-use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
-use netsplit_replay::internal::Query;
-use netsplit_session::internal::{
-    Curve, CurveQuery, FindingKey, FindingRequest, Message, PictureView, Prefetch, RunQuery,
-    RunRequest,
-};
+use netsplit_replay::figures::cursor::Query;
+use netsplit_replay::figures::{Figure, FigureName};
+use netsplit_scenario::scenario::DIAGRAM;
 use netsplit_session::session::Response;
+use netsplit_session::session::curves::Curve;
+use netsplit_session::session::explainer::{FindingKey, FindingRequest};
+use netsplit_session::session::message::{Message, RunQuery, RunRequest};
+use netsplit_session::session::prefetch::{CurveQuery, Prefetch};
 use yew::prelude::*;
 
 use crate::store::race::{RaceReport, Seeded, SideId, Variant, VariantResult, is_same_run};
@@ -214,7 +216,7 @@ impl WorkerState {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_model::link::Link;
+    use netsplit_labs::link::Link;
     use netsplit_session::session::OpenedLink;
 
     use super::*;

@@ -1,7 +1,7 @@
 //! Keeps the address bar in sync with the application state.
 
 use gloo_timers::callback::Timeout;
-use netsplit_session::internal::Message;
+use netsplit_session::session::message::Message;
 use yew::prelude::*;
 
 use crate::browser::address;

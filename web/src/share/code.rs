@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use netsplit_model::internal::View;
+use netsplit_labs::view::View;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 

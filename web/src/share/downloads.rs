@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
 use netsplit_base::summary::Summary;
-use netsplit_formats::internal::impact_paragraph;
+use netsplit_formats::run_export::impact_paragraph;
 use netsplit_formats::run_export::{self, Format};
-use netsplit_model::scenario::{is_yaml, read_json};
+use netsplit_scenario::scenario::{is_yaml, read_json};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -2,7 +2,7 @@
 
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Function, Reflect};
-use netsplit_formats::internal::is_system_file;
+use netsplit_formats::reader::foreign::is_system_file;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DataTransfer, File};
 use yew::prelude::*;

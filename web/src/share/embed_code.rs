@@ -1,12 +1,11 @@
 //! Writes a view as the text that an author pastes: a link, a Markdown block, an element or an iframe.
 
 use netsplit_formats::run_export::markdown_text;
-use netsplit_model::internal::View;
-use netsplit_picture::diagram::Marks;
-use netsplit_picture::internal::{
-    FIGURE_SIZE, Sheet, design_diagram, draw_diagnosed, extra_height,
-};
-use netsplit_session::internal::blueprint;
+use netsplit_labs::view::View;
+use netsplit_picture::diagram::{Diagram, Marks};
+use netsplit_picture::embed_height::{FIGURE_SIZE, extra_height};
+use netsplit_picture::layout::Sheet;
+use netsplit_session::session::simple_view::blueprint;
 
 use crate::browser::address;
 use crate::embed::DEFAULT_HEIGHT;
@@ -90,10 +89,11 @@ fn own_height(view: &View, state: &State) -> Option<usize> {
     if !state.stage().shows_figure() || !view.allows_figure() {
         let design = state.design();
         let tags = FaultList::of(design).tags(&topology);
-        let diagram = design_diagram(topology, blueprint(design).clone(), tags);
+        let diagram = Diagram::of_design(topology, blueprint(design).clone(), tags);
         let sheet = Sheet::fixed(FIGURE_SIZE, design.positions());
         let highlight = state.findings.highlight_of(state.runs.shown_id());
-        let drawn = draw_diagnosed(&diagram, &sheet, (&frame, &highlight), &Marks::default());
+        let drawn =
+            diagram.draw_highlighted(&sheet, &frame, &Marks::default(), &highlight, &|_| {});
         figure_height = figure_height.max(drawn.scene.height);
     }
     Some(FRAME_HEIGHT + extra_height(tiles, state.shown_controls().len(), figure_height))

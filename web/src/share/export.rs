@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::View;
+use netsplit_labs::view::View;
 use netsplit_picture::number::trimmed;
-use netsplit_session::internal::is_slider;
+use netsplit_scenario::scenario::DIAGRAM;
+use netsplit_session::session::simple_view::is_slider;
 use netsplit_worker::picture::{Motion, PictureOptions};
 use yew::prelude::*;
 

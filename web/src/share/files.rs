@@ -2,13 +2,13 @@
 
 use js_sys::futures::spawn_local;
 use netsplit_formats::block;
-use netsplit_formats::internal::{
-    HEAD_BYTES, block_link, block_revisions, check_size, is_plain_json, parse_block,
-};
+use netsplit_formats::block::revision::block_revisions;
+use netsplit_formats::reader::blocks::{block_link, parse_block};
+use netsplit_formats::reader::{HEAD_BYTES, check_size, is_plain_json};
 use netsplit_formats::run_export::Format;
-use netsplit_model::link::Link;
-use netsplit_model::scenario::is_yaml;
-use netsplit_session::internal::block_address;
+use netsplit_labs::link::Link;
+use netsplit_scenario::scenario::is_yaml;
+use netsplit_session::message_fault::opening::block_address;
 use netsplit_session::session::Source;
 use serde_json::Value;
 use wasm_bindgen::JsValue;

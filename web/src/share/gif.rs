@@ -1,7 +1,7 @@
 //! Encodes animated GIFs.
 
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 
 /// Pixels are RGBA.

@@ -1,7 +1,7 @@
 //! Turns SVG text into files, and finds the charts that are open on the page.
 
 use js_sys::{Array, Promise, Uint8Array, encode_uri_component};
-use netsplit_formats::internal::{png_with_link, svg_with_link};
+use netsplit_formats::picture_link::{png_with_link, svg_with_link};
 use netsplit_picture::theme;
 use netsplit_worker::picture::Film;
 use wasm_bindgen::{JsCast, JsValue};

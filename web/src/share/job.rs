@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
 use js_sys::{Function, Object};
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
 use netsplit_worker::picture::{Film, PictureOptions, PictureRequest};
 use netsplit_worker::protocol::set;
 use wasm_bindgen::JsCast;

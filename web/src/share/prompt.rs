@@ -1,6 +1,6 @@
 //! The prompt with which an AI assistant writes a scenario. The user carries it there; the page calls no model.
 
-use netsplit_formats::internal::{PROMPT_LAST_HEADING, PROMPT_OPENING};
+use netsplit_formats::reader::{PROMPT_LAST_HEADING, PROMPT_OPENING};
 use yew::prelude::*;
 
 use crate::browser::{self, address};

@@ -4,10 +4,12 @@ use js_sys::futures::spawn_local;
 use netsplit_base::params::Kind;
 use netsplit_base::sort;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_model::scenario::{ControlState, Widget};
-use netsplit_scenario::internal::PartSlider;
-use netsplit_session::internal::{Curve, Scale, coarse_scale, is_immune, is_slider, slider_paths};
+use netsplit_scenario::scenario::part_slider::PartSlider;
+use netsplit_scenario::scenario::{ControlState, Widget};
 use netsplit_session::session::Design;
+use netsplit_session::session::curves::{Curve, coarse_scale};
+use netsplit_session::session::scale::Scale;
+use netsplit_session::session::simple_view::{is_immune, is_slider, slider_paths};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -25,7 +27,7 @@ use crate::ui::popup::Popup;
 use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
 use crate::workers::reader::{self, queries::PathControls};
-use netsplit_session::internal::Target;
+use netsplit_session::screen::target::Target;
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     html! {

@@ -1,13 +1,15 @@
 //! The curve behind the slider in use, which shows a metric's value at each position and the positions at which a check fails.
 
-use netsplit_analysis::internal::distinct;
+use netsplit_analysis::distinct::distinct;
 use netsplit_base::params::Kind;
 use netsplit_base::summary::Metric;
-use netsplit_scenario::internal::bound_prefix;
-use netsplit_session::internal::{Curve, Point, Scale, is_clear_change};
+use netsplit_scenario::censoring::bound_prefix;
+use netsplit_session::session::curves::{Curve, Point, is_clear_change};
+use netsplit_session::session::scale::Scale;
 use yew::prelude::*;
 
-use super::plot::{self, Series, ValueRange};
+use super::plot;
+use netsplit_picture::chart::value_range::{self, Series, ValueRange};
 
 /// The positions of a slider that have been run, in ascending order.
 pub(super) struct SliderSamples<'a> {
@@ -153,7 +155,8 @@ pub(super) fn legend(
     };
     let corners = [(false, false), (false, true), (true, false), (true, true)];
     let (is_left, is_above) = corners.into_iter().min_by_key(point_count).unwrap_or_default();
-    let [low, high] = [range.low, range.high].map(|end| plot::format_axis_value(metric.unit, end));
+    let [low, high] =
+        [range.low, range.high].map(|end| value_range::format_axis_value(metric.unit, end));
     html! {
         <span class={classes!("c-legend", is_headline.then_some("is-headline"), is_left.then_some("is-left"), is_above.then_some("is-above"))} aria-hidden="true">
             <span>{ &metric.name }{ ", " }</span>{ format!("{low} to {high}") }

@@ -1,7 +1,8 @@
 //! The menu that chooses the figure.
 
-use netsplit_model::figures::{DIAGRAM, FigureName};
-use netsplit_replay::internal::SYSTEM;
+use netsplit_replay::figures::FigureName;
+use netsplit_replay::figures::system::SYSTEM;
+use netsplit_scenario::scenario::DIAGRAM;
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch, StateHandle};

@@ -15,8 +15,8 @@ mod tiles;
 mod timeline;
 mod trial;
 
-use netsplit_session::internal::question;
 use netsplit_session::session::WELCOME;
+use netsplit_session::session::simple_view::question;
 use yew::prelude::*;
 
 use crate::evidence::detail;

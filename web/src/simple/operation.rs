@@ -1,7 +1,7 @@
 //! The outcome and duration of one operation, which replace the metrics after an action on one of its messages.
 
 use netsplit_base::unit::Unit;
-use netsplit_session::internal::OperationResult;
+use netsplit_session::finding::outcome::OperationResult;
 use yew::prelude::*;
 
 use crate::evidence::value::changed_value;

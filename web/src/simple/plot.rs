@@ -3,9 +3,9 @@
 use std::fmt::Write;
 
 use netsplit_base::unit::Unit;
-use netsplit_picture::internal::{LabelPlace, PlottedLines};
-pub(super) use netsplit_picture::internal::{Series, ValueRange, format_axis_value, round_up};
-use netsplit_session::internal::Bound;
+use netsplit_picture::chart::bounded::{LabelPlace, PlottedLines};
+pub(super) use netsplit_picture::chart::value_range::{Series, ValueRange, format_axis_value};
+use netsplit_session::screen::plot::Bound;
 use yew::prelude::*;
 
 /// The size of an SLO's label, in fractions of the smallest plot that shows it.

@@ -1,16 +1,19 @@
 //! The results on the stage: the metrics, one statement, and a one-line summary of all checks.
 
-use netsplit_base::internal::CaveatCode;
+use netsplit_base::caveat::CaveatCode;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
-use netsplit_model::scenario::StepTarget;
-use netsplit_scenario::internal::cause::Harm;
-use netsplit_session::internal::{Check, NO_RESULT, Statement, Venue, checks};
+use netsplit_scenario::cause::Harm;
+use netsplit_scenario::scenario::{StepTarget, Tab};
+use netsplit_session::screen::NO_RESULT;
+use netsplit_session::screen::lesson::Venue;
+use netsplit_session::screen::statement::Statement;
+use netsplit_session::session::checks::{Check, checks};
 use yew::prelude::*;
 
 use crate::evidence::change;
 use crate::evidence::notices::warning_list;
 use crate::evidence::value::value_with_previous;
-use crate::store::{Action, Destination, State, StateHandle, Tab};
+use crate::store::{Action, Destination, State, StateHandle};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 

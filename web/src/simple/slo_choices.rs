@@ -1,7 +1,7 @@
 //! The tables of + SLO: today's values, each a button that adds an SLO.
 
 use netsplit_base::summary::Summary;
-use netsplit_session::internal::{SloChoice, SloRow, SloTable, slo_choices};
+use netsplit_session::editor::slo_choices::{SloChoice, SloRow, SloTable, slo_choices};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 

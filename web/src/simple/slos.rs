@@ -1,7 +1,7 @@
 //! The forms with which the workspace adds and edits SLOs.
 
 use netsplit_base::summary::Summary;
-use netsplit_session::internal::{bound_parts, split_bound};
+use netsplit_session::screen::scorecard::{bound_parts, split_bound};
 use netsplit_session::session::Design;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;

@@ -3,23 +3,26 @@
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
-use netsplit_model::figures::Figure;
-use netsplit_model::internal::Pictures;
+use netsplit_labs::view::Pictures;
 use netsplit_picture::chart::{self, ChartOptions};
-use netsplit_replay::internal::{Beats, Gesture, Highlight};
-use netsplit_session::internal::has_values;
+use netsplit_replay::figures::Figure;
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_replay::figures::beats::Beats;
+use netsplit_replay::figures::continuity::Gesture;
 use netsplit_session::session::Design;
+use netsplit_session::session::metric_groups::has_values;
 use yew::prelude::*;
 
 use crate::evidence::detail;
 use crate::playback::diagram::{Diagram, evidence_processes_at, selection_at_target, shown_frame};
 use crate::playback::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
 use crate::playback::figure::{draw_interactive_figure, lag_class, shown_beats};
-use crate::store::{Baseline, Selection, StateHandle, Tab};
+use crate::store::{Baseline, Selection, StateHandle};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::{labelled_dropdown, pointer, quantize_cursor, scene};
+use netsplit_scenario::scenario::Tab;
 
 pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
     let Some((summary, (topology, frame))) =

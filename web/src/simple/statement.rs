@@ -1,8 +1,8 @@
 //! Draws the screen's statement.
 
-use netsplit_analysis::internal::fits_statement;
+use netsplit_analysis::diagnosis::fits_statement;
 use netsplit_base::time::Span;
-use netsplit_session::internal::{Statement, Words};
+use netsplit_session::screen::statement::{Statement, Words};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;

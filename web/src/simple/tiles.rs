@@ -1,8 +1,9 @@
 //! The tiles of an own design: one for each SLO with its value and its bound, and then the pinned numbers.
 
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_picture::internal::ValueText;
-use netsplit_session::internal::{Check, Scorecard, Tile, TileSlo, checks};
+use netsplit_picture::stage::value::ValueText;
+use netsplit_session::screen::scorecard::{Scorecard, Tile, TileSlo};
+use netsplit_session::session::checks::{Check, checks};
 use yew::prelude::*;
 
 use super::slos;

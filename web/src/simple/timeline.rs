@@ -2,18 +2,20 @@
 
 use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_picture::internal::{PlottedLines, series_of};
-use netsplit_session::internal::Plot;
+use netsplit_picture::chart::bounded::{PlottedLines, series_of};
+use netsplit_session::screen::plot::Plot;
 use netsplit_session::session::Outline;
 use yew::prelude::*;
 
-use super::plot::{self, Series, ValueRange};
+use super::plot;
 use super::{figure_menu, stage};
 use crate::evidence::charts::LargeChart;
 use crate::playback::timeline::Track;
 use crate::playback::{fault_handles, transport};
-use crate::store::{StateHandle, Tab};
+use crate::store::StateHandle;
 use crate::ui::shared::Shared;
+use netsplit_picture::chart::value_range::{self, Series, ValueRange};
+use netsplit_scenario::scenario::Tab;
 
 /// The maximum number of faults that are shaded on the timeline.
 const MAX_FAULTS: usize = 60;
@@ -170,10 +172,10 @@ fn TimelinePlot(props: &TimelinePlotProps) -> Html {
         }
         sides => race_lines(plot, sides, duration),
     });
-    let step = plot::round_up(duration / f64::from(MAX_TICKS), &[1.0, 2.0, 5.0]);
+    let step = value_range::round_up(duration / f64::from(MAX_TICKS), &[1.0, 2.0, 5.0]);
     let ticks =
         (0..MAX_TICKS).map(|index| f64::from(index) * step).filter(|at| *at < 0.98 * duration);
-    let tick = |at: f64| html! { <span class="c-tick" aria-hidden="true" style={format!("--at:{:.4}", at / duration)}>{ plot::format_axis_value(Unit::Seconds, at) }</span> };
+    let tick = |at: f64| html! { <span class="c-tick" aria-hidden="true" style={format!("--at:{:.4}", at / duration)}>{ value_range::format_axis_value(Unit::Seconds, at) }</span> };
     let faults = active_faults(&props.runs).into_iter();
     html! {
         <>

@@ -4,20 +4,22 @@ use netsplit_analysis::views::RequestQuery;
 use netsplit_base::frame::Frame;
 use netsplit_base::panel::LogFilter;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_model::scenario::{ControlState, StepTarget};
-use netsplit_replay::internal::{Example, Focus};
+use netsplit_replay::figures::cursor::Focus;
+use netsplit_replay::figures::example::Example;
+use netsplit_scenario::scenario::{ControlState, StepTarget, Tab};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::DefaultCurves;
+use netsplit_session::session::curves::DefaultCurves;
 use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::race::{RaceCommand, RaceReport};
 use super::{
     ActiveSlider, Dialog, DockAction, EvidenceAction, HistoryMode, LoadError, Ownership, Section,
-    Selection, Step, Tab, Topic,
+    Selection, Topic,
 };
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
 use crate::workers::session::RunResult;
+use netsplit_session::screen::lesson::Step;
 
 /// A place in the run that the screen offers to show.
 #[derive(Clone, Debug)]

@@ -1,7 +1,7 @@
 //! The encoded settings for the address bar and for links.
 
-use netsplit_model::internal::take_baseline;
-use netsplit_model::link::LinkPrefix;
+use netsplit_labs::link::LinkPrefix;
+use netsplit_labs::link::take_baseline;
 use netsplit_session::session::OpenedLink;
 
 use super::HistoryMode;

@@ -1,13 +1,14 @@
 //! A change to the settings that waits in the queue.
 
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::preparation_edit;
+use netsplit_session::screen::target::preparation_edit;
 use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 
 use super::target::has_settings;
 use super::trial::{Intent, Surface};
-use super::{Ownership, Step, Topic};
+use super::{Ownership, Topic};
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 /// A queued change to the settings.
 #[derive(Debug)]

@@ -2,7 +2,7 @@
 
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
-use netsplit_model::internal::View;
+use netsplit_labs::view::View;
 use netsplit_session::session::{Design, EditCommand, OpenedLink};
 
 use super::change::PendingChange;

@@ -2,8 +2,8 @@
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{EditRequest, side_effects};
 use netsplit_session::session::{Design, EditCommand, EditResult, Source};
+use netsplit_session::session::{EditRequest, side_effects};
 
 use super::change::{NodeRename, PendingChange};
 use super::comparison::PendingReference;
@@ -13,8 +13,9 @@ use super::message::{
     effects,
 };
 use super::settings::{EditInput, Settings};
-use super::{FaultList, LoadError, Step};
+use super::{FaultList, LoadError};
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 /// An entered value that is pending or was rejected.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -3,10 +3,11 @@
 use netsplit_base::params::capitalize;
 use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::topology::Topology;
-use netsplit_model::scenario::{ControlState, Widget, read_json};
-use netsplit_replay::internal::drawing::Tag;
-use netsplit_scenario::internal::PartSlider;
-use netsplit_session::internal::{is_message_fault, readers_fault};
+use netsplit_replay::figures::tags::Tag;
+use netsplit_scenario::scenario::part_slider::PartSlider;
+use netsplit_scenario::scenario::{ControlState, Widget, read_json};
+use netsplit_session::finding::action::readers_fault;
+use netsplit_session::message_fault::is_message_fault;
 use netsplit_session::session::Design;
 use serde_json::Value;
 

@@ -1,8 +1,9 @@
 //! Keeps the worker's responses to figure requests.
 
 use netsplit_base::params::{join_names, shorten};
-use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
-use netsplit_replay::internal::drawing::{self, Drawing};
+use netsplit_replay::figures::drawing::Drawing;
+use netsplit_replay::figures::{Figure, FigureName, drawing};
+use netsplit_scenario::scenario::DIAGRAM;
 
 use super::message::{Effects, ErrorsMessage, ViewMessage, effects};
 use super::runs::Runs;

@@ -1,9 +1,11 @@
 //! The findings that the worker has sent for the current step.
 
-use netsplit_base::internal::Caveat;
+use netsplit_base::caveat::Caveat;
 use netsplit_base::summary::Summary;
-use netsplit_replay::internal::Highlight;
-use netsplit_session::internal::{Finding, FindingKey, Lesson};
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_session::finding::Finding;
+use netsplit_session::screen::lesson::Lesson;
+use netsplit_session::session::explainer::FindingKey;
 
 use super::message::{Effects, Message, PlaybackMessage, effects};
 use crate::ui::shared::Shared;

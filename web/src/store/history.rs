@@ -2,14 +2,15 @@
 
 use std::cell::{Cell, RefCell};
 
-use netsplit_session::internal::StepScene;
 use netsplit_session::session::Design;
+use netsplit_session::session::StepScene;
 
+use super::SourceText;
 use super::position::LessonPosition;
 use super::race::RaceSetup;
 use super::trial::{Designs, Intent};
-use super::{SourceText, Step};
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 const MAX_UNDO_STEPS: usize = 200;
 

@@ -1,7 +1,7 @@
 //! The cost of an incident needs a second run, without faults. A lab skips that run to keep up with a drag, so the page adds the cost when it shows it.
 
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_scenario::internal::is_incident_metric;
+use netsplit_scenario::evaluation::incident::is_incident_metric;
 
 use super::race::{Seeded, Variant};
 use super::{Section, State};

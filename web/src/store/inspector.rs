@@ -1,7 +1,7 @@
 //! The selected part of the system, and its state tables.
 
 use netsplit_base::panel::StateTable;
-use netsplit_model::internal::View;
+use netsplit_labs::view::View;
 use netsplit_session::editor::Edit;
 use netsplit_session::session::OpenedLink;
 

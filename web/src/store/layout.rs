@@ -1,12 +1,12 @@
 //! The open tab of Explore, the open dialog and the reader's preferences.
 
-use netsplit_model::internal::View;
+use netsplit_labs::view::View;
 use netsplit_session::session::OpenedLink;
 
-use super::Tab;
 use super::opening::linked_run;
 use super::options::changed_controls;
 use crate::browser::theme::Theme;
+use netsplit_scenario::scenario::Tab;
 
 /// A dialog over the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,12 +1,13 @@
 //! The story: its steps change the settings, move the cursor and open views.
 
-use netsplit_model::internal::View;
-use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
-use netsplit_model::replay::narration;
-use netsplit_model::scenario::StepTarget;
-use netsplit_session::internal::{
-    Clip, Target, home_edit, preparation_edit, question, target_setting,
-};
+use netsplit_labs::link::{DEFAULT_LAB, DEFAULT_SEED};
+use netsplit_labs::view::View;
+use netsplit_replay::replay::narration;
+use netsplit_scenario::scenario::StepTarget;
+use netsplit_session::finding::clip::Clip;
+use netsplit_session::screen::target::{Target, preparation_edit, target_setting};
+use netsplit_session::session::curves::home_edit;
+use netsplit_session::session::simple_view::question;
 use netsplit_session::session::{Design, EditCommand, OpenedLink, Outline};
 
 use super::change::PendingChange;
@@ -20,8 +21,9 @@ use super::runs::Runs;
 use super::settings::Settings;
 use super::target::has_settings;
 use super::trial::Surface;
-use super::{Playback, Section, Selection, Step};
+use super::{Playback, Section, Selection};
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 /// How the reader opened the scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -1,17 +1,19 @@
 //! Prepares the page's [`View`] for sharing: adds the runs, the step and the panel, and leaves out what the recipient gets by default.
 
-use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::{View, ViewStep};
-use netsplit_scenario::internal::{PartSetting, PartSlider};
-use netsplit_session::internal::{
-    LinkedDesigns, Reading, has_introduction, has_part_slider, raised_part_sliders,
-};
+use netsplit_labs::view::{View, ViewStep};
+use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
+use netsplit_scenario::scenario::{DIAGRAM, Tab};
 use netsplit_session::session::Design;
+use netsplit_session::session::has_part_slider;
+use netsplit_session::session::introduction::has_introduction;
+use netsplit_session::session::message::{LinkedDesigns, Reading};
+use netsplit_session::session::simple_view::raised_part_sliders;
 
 use super::options::changed_controls;
 use super::race::Variant;
-use super::{Section, State, Step, Tab, Window};
+use super::{Section, State, Window};
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 /// One side of a comparison in a link.
 pub(crate) struct Side {

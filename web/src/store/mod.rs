@@ -46,10 +46,6 @@ mod trial;
 mod view;
 mod workspace;
 
-pub use netsplit_model::scenario::Tab;
-pub use netsplit_session::internal::Step;
-pub use netsplit_session::session::{MAX_SPEED, MIN_SPEED};
-
 pub use action::{Action, Destination, Intervention};
 pub use change::HistoryMode;
 pub use comparison::Baseline;
@@ -98,10 +94,10 @@ pub struct State {
     pub(crate) studies: study::Studies,
     pub(crate) layout: layout::Layout,
     /// What the reader or the link has chosen to see.
-    pub(crate) view: netsplit_model::internal::View,
+    pub(crate) view: netsplit_labs::view::View,
     /// What the stage shows. It follows from the other fields.
-    pub(crate) screen: crate::ui::shared::Shared<netsplit_session::internal::Screen>,
+    pub(crate) screen: crate::ui::shared::Shared<netsplit_session::screen::Screen>,
     /// The last screen that had a statement.
-    earlier_screen: crate::ui::shared::Shared<netsplit_session::internal::Screen>,
+    earlier_screen: crate::ui::shared::Shared<netsplit_session::screen::Screen>,
     pub(crate) workspace: workspace::Workspace,
 }

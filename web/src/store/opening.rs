@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_session::internal::implied_page;
+use netsplit_session::session::introduction::implied_page;
 use netsplit_session::session::{Design, OpenedLink};
 
 use super::address::Address;
@@ -27,8 +27,9 @@ use super::slider_slots::SliderSlots;
 use super::sliders::Sliders;
 use super::study::Studies;
 use super::workspace::Workspace;
-use super::{EntryContext, HistoryMode, LoadError, Playback, Preferences, State, Step};
+use super::{EntryContext, HistoryMode, LoadError, Playback, Preferences, State};
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 /// The facts that the browser and the hosting page supply at start-up.
 #[derive(Default)]

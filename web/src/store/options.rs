@@ -1,14 +1,15 @@
 //! Chooses the sliders of the stage: the link's list or else the defaults, and then the reader's pins.
 
 use netsplit_base::sort;
-use netsplit_model::internal::{View, ViewStep};
-use netsplit_model::scenario::ControlState;
-use netsplit_scenario::internal::PartSlider;
-use netsplit_session::internal::{
-    all_controls, control_name, default_controls, home_controls, is_slider, named_controls,
-    opening_controls, raised_part_sliders, slider_paths,
-};
+use netsplit_labs::view::{View, ViewStep};
+use netsplit_scenario::scenario::ControlState;
+use netsplit_scenario::scenario::part_slider::PartSlider;
 use netsplit_session::session::Design;
+use netsplit_session::session::control_name;
+use netsplit_session::session::simple_view::{
+    all_controls, default_controls, home_controls, is_slider, named_controls, opening_controls,
+    raised_part_sliders, slider_paths,
+};
 
 use super::State;
 use super::settings::Settings;
@@ -213,7 +214,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_model::link::Link;
+    use netsplit_labs::link::Link;
     use netsplit_session::session::OpenedLink;
 
     fn shown_controls(query: &str) -> Vec<String> {

@@ -4,19 +4,20 @@ use netsplit_analysis::views::{Explanation, Operations, RequestQuery, SpaceTime}
 use netsplit_base::panel::{LogFilter, LogLine};
 use netsplit_base::params::shorten;
 use netsplit_base::summary::Summary;
-use netsplit_model::internal::View;
-use netsplit_session::internal::{chart_of, checks};
+use netsplit_labs::view::View;
 use netsplit_session::session::OpenedLink;
+use netsplit_session::session::checks::checks;
+use netsplit_session::session::metric_groups::chart_of;
 
 use super::message::{
     Effects, ErrorsMessage, InspectorMessage, LayoutMessage, Message, PlaybackMessage, effects,
 };
 use super::runs::Runs;
 use super::{
-    EvidenceAction, EvidenceView, OpenVerdict, Playback, SLO_KEY_PREFIX, Section, Selection, Tab,
-    Window,
+    EvidenceAction, EvidenceView, OpenVerdict, Playback, SLO_KEY_PREFIX, Section, Selection, Window,
 };
 use crate::ui::shared::Shared;
+use netsplit_scenario::scenario::Tab;
 
 /// The chart id that stands for the state timelines.
 pub(crate) const STATE_TIMELINES: &str = "states";

@@ -1,6 +1,6 @@
 //! The reader's changes to the stage: its pinned sliders.
 
-use netsplit_scenario::internal::PartSlider;
+use netsplit_scenario::scenario::part_slider::PartSlider;
 use netsplit_session::session::OpenedLink;
 
 use super::opening::linked_run;

@@ -2,9 +2,9 @@
 
 use netsplit_session::session::Design;
 
-use super::Step;
 use super::target::has_settings;
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 /// The current step. It is part of the undo history.
 #[derive(Clone, PartialEq, Debug)]

@@ -1,17 +1,24 @@
 //! Read-only queries that span several features, and shortcuts to the values that most views need.
 
+use netsplit_analysis::experiment::store::View as PictureView;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
-use netsplit_replay::internal::{Gesture, Query, drawing};
-use netsplit_session::internal::{Check, Move, PictureView, Target};
+use netsplit_replay::figures::continuity::Gesture;
+use netsplit_replay::figures::cursor::Query;
+use netsplit_replay::figures::drawing;
+use netsplit_session::screen::target::Target;
+use netsplit_session::session::checks::Check;
+use netsplit_session::session::moves::Move;
 use netsplit_session::session::{Design, EditCommand, Outline};
 
 use super::change::PendingChange;
 use super::race::Variant;
 use super::stage::Stage;
-use super::{SavedContent, State, Step, Tab};
+use super::{SavedContent, State};
 use crate::ui::shared::Shared;
+use netsplit_scenario::scenario::Tab;
+use netsplit_session::screen::lesson::Step;
 
 impl State {
     /// The current design.
@@ -26,7 +33,7 @@ impl State {
 
     /// The design's title, or the labels of its nodes if the author has given it none.
     pub(crate) fn heading(&self) -> String {
-        netsplit_session::internal::heading(self.design())
+        netsplit_session::session::simple_view::heading(self.design())
     }
 
     /// True if the page, and not an embed, shows a design that is in the workspace or is no lab. A challenge never counts.

@@ -4,10 +4,11 @@ use netsplit_session::editor::Edit;
 use std::rc::Rc;
 
 use netsplit_base::time::Instant;
-use netsplit_model::internal::View;
-use netsplit_replay::internal::Example;
-use netsplit_replay::internal::drawing::Drawing;
-use netsplit_session::internal::{Curve, Scorecard};
+use netsplit_labs::view::View;
+use netsplit_replay::figures::drawing::Drawing;
+use netsplit_replay::figures::example::Example;
+use netsplit_session::screen::scorecard::Scorecard;
+use netsplit_session::session::curves::Curve;
 use netsplit_session::session::{EditCommand, Response};
 
 use super::change::PendingChange;

@@ -1,11 +1,11 @@
 //! The runs that the page has requested, and the results that it shows.
 
-use netsplit_analysis::internal::{Impact, Review};
+use netsplit_analysis::diagnosis::review::{Impact, Review};
 use netsplit_base::frame::Frame;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::topology::Topology;
-use netsplit_model::figures::Figure;
+use netsplit_replay::figures::Figure;
 use netsplit_session::session::EarlyFrame;
 
 use super::incidents::Incidents;

@@ -3,11 +3,14 @@
 use std::mem::discriminant;
 
 use netsplit_base::summary::Metric;
-use netsplit_model::internal::Subject;
-use netsplit_session::internal::{
-    EarlierRun, FindingKey, FindingRequest, Lesson, Progress, Results, Screen, Statement, Venue,
-    has_same_results, misses_own_slo, story_cue, worst_run,
-};
+use netsplit_labs::subject::Subject;
+use netsplit_session::finding::subjects::worst_run;
+use netsplit_session::screen::cue::story_cue;
+use netsplit_session::screen::lesson::{Lesson, Venue};
+use netsplit_session::screen::results::{EarlierRun, Progress, Results, has_same_results};
+use netsplit_session::screen::statement::Statement;
+use netsplit_session::screen::{Screen, misses_own_slo};
+use netsplit_session::session::explainer::{FindingKey, FindingRequest};
 
 use super::message::Effects;
 use super::race::{TradeOffKey, Variant};

@@ -1,8 +1,11 @@
 //! The design, the seed, the typed text and the story's step, with their undo history.
 
 use netsplit_base::params::Issues;
-use netsplit_model::link::DEFAULT_SEED;
-use netsplit_session::internal::{Lesson, LinkedDesigns, ScenarioText, StepScene, Venue};
+use netsplit_labs::link::DEFAULT_SEED;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
+use netsplit_session::screen::lesson::{Lesson, Step, Venue};
+use netsplit_session::session::StepScene;
+use netsplit_session::session::message::LinkedDesigns;
 use netsplit_session::session::{Design, EditCommand, LabStep, OpenedLink};
 
 use super::change::{PendingChange, TYPING_GESTURE};
@@ -18,7 +21,7 @@ use super::race::{RaceSetup, Seeded};
 use super::runs::Runs;
 use super::trial::{Designs, Intent, Surface};
 use super::workspace::Workspace;
-use super::{HistoryMode, Ownership, SourceText, Step};
+use super::{HistoryMode, Ownership, SourceText};
 use crate::ui::shared::Shared;
 
 #[derive(Clone, PartialEq, Debug)]

@@ -2,9 +2,10 @@
 
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
-use netsplit_model::scenario::ControlState;
-use netsplit_scenario::internal::PartSlider;
-use netsplit_session::internal::{all_controls, control_name, has_part_slider, slider_paths};
+use netsplit_scenario::scenario::ControlState;
+use netsplit_scenario::scenario::part_slider::PartSlider;
+use netsplit_session::session::simple_view::{all_controls, slider_paths};
+use netsplit_session::session::{control_name, has_part_slider};
 
 use super::change::PendingChange;
 use super::message::{EditsMessage, Effects, PinsMessage, RaceMessage};

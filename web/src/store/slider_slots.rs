@@ -1,8 +1,8 @@
 //! The places of an own design's sliders, and its fourth slider. Both stay through drags, edits and fixes.
 
-use netsplit_model::scenario::ControlState;
-use netsplit_session::internal::slider_paths;
+use netsplit_scenario::scenario::ControlState;
 use netsplit_session::session::Design;
+use netsplit_session::session::simple_view::slider_paths;
 
 use super::State;
 use super::options::SLOT_COUNT;

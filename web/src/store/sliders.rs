@@ -1,12 +1,14 @@
 //! The slider in use, and the curves behind the sliders of the stage.
 
 use netsplit_base::params::Kind;
-use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
-use netsplit_model::scenario::{ControlState, Widget};
-use netsplit_session::internal::{
-    Curve, DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX, Point, Scale, Target,
-};
+use netsplit_labs::link::{DEFAULT_LAB, DEFAULT_SEED};
+use netsplit_scenario::scenario::{ControlState, Widget};
+use netsplit_session::screen::target::Target;
 use netsplit_session::session::Design;
+use netsplit_session::session::curves::{
+    Curve, DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX, Point,
+};
+use netsplit_session::session::scale::Scale;
 
 use super::State;
 use super::runs::Runs;

@@ -2,8 +2,9 @@
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
-use netsplit_model::figures::{DIAGRAM, Figure};
-use netsplit_session::internal::simple_figure;
+use netsplit_replay::figures::Figure;
+use netsplit_scenario::scenario::DIAGRAM;
+use netsplit_session::session::simple_view::simple_figure;
 
 use super::State;
 use super::figure::Figures;

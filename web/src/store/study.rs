@@ -1,8 +1,8 @@
 //! Studies: analyses that need many runs.
 
 use netsplit_analysis::experiment::RequestGoal;
-use netsplit_session::internal::LinkedDesigns;
 use netsplit_session::session::Design;
+use netsplit_session::session::message::LinkedDesigns;
 
 use super::panel::Panel;
 use super::race::Race;

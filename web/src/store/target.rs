@@ -1,16 +1,16 @@
 //! The controls and the pages of a lesson step.
 
-use netsplit_model::internal::View;
-use netsplit_model::scenario::ControlState;
-use netsplit_session::internal::{
-    Page, find_control, introduction, named_controls, step_settings, target_setting,
-};
+use netsplit_labs::view::View;
+use netsplit_scenario::scenario::ControlState;
+use netsplit_session::screen::target::{find_control, step_settings, target_setting};
 use netsplit_session::session::Design;
+use netsplit_session::session::introduction::{Page, introduction};
+use netsplit_session::session::simple_view::named_controls;
 
-use super::Step;
 use super::position::LessonPosition;
 use super::settings::Settings;
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 pub(super) fn has_settings(design: &Design, step: Step) -> bool {
     step_settings(design, step).next().is_some()

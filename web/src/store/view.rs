@@ -1,6 +1,6 @@
 //! The page's [`View`]. Playback keeps its subject and its time, and the reader's other choices arrive here.
 
-use netsplit_model::internal::{View, ViewStep};
+use netsplit_labs::view::{View, ViewStep};
 use netsplit_session::session::OpenedLink;
 
 use super::message::{Effects, PlaybackMessage, effects};

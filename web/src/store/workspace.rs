@@ -1,6 +1,6 @@
 //! The workspace, in which a design is edited as a diagram or as text.
 
-use netsplit_model::figures::DIAGRAM;
+use netsplit_scenario::scenario::DIAGRAM;
 use netsplit_session::session::OpenedLink;
 
 use super::DockAction;

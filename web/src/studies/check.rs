@@ -1,11 +1,12 @@
 //! Runs the design and the baseline on the same seeds, and tests their differences for significance.
 
+use netsplit_analysis::distinct::distinct;
+use netsplit_analysis::experiment::lower_bounds::LowerBounds;
 use netsplit_analysis::experiment::seeds::{self, Domain, Estimate, PairedComparison, RunResults};
-use netsplit_analysis::internal::{LowerBounds, distinct};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::bound_prefix;
-use netsplit_session::internal::DOES_NOT_APPLY;
+use netsplit_scenario::censoring::bound_prefix;
+use netsplit_session::race::numbers::DOES_NOT_APPLY;
 use yew::prelude::*;
 
 use super::samples::Samples;

@@ -11,11 +11,12 @@ use super::{
     StudyCardProps, selection_handlers, shell_quote, status_with_button, use_links,
     use_scroll_into_view, use_task,
 };
-use crate::store::{Action, Dispatch, Tab, Topic};
+use crate::store::{Action, Dispatch, Topic};
 use crate::ui::copy::Snippet;
 use crate::ui::size::use_size;
 use crate::ui::{labelled_dropdown, scene};
 use crate::workers::experiment::ExperimentKind;
+use netsplit_scenario::scenario::Tab;
 
 /// Height of the chart in pixels.
 const HEIGHT: f64 = 230.0;

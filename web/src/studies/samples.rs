@@ -1,8 +1,8 @@
 //! Collects the results of running designs on many seeds.
 
+use netsplit_analysis::experiment::lower_bounds::is_mean_lower_bound;
 use netsplit_analysis::experiment::seeds::RunResults;
 use netsplit_analysis::experiment::sweep::Threshold;
-use netsplit_analysis::internal::is_mean_lower_bound;
 use netsplit_base::summary::Metric;
 
 use crate::workers::pool::Task;
@@ -205,7 +205,7 @@ mod tests {
 
     fn variant() -> DesignVariant {
         DesignVariant {
-            scenario: netsplit_session::internal::ScenarioText::default(),
+            scenario: netsplit_scenario::scenario::scenario_text::ScenarioText::default(),
             set: Vec::new(),
         }
     }
@@ -255,7 +255,7 @@ mod tests {
     #[test]
     fn a_sweep_computes_one_metric_and_repeats_runs_for_another() {
         let designs = vec![DesignVariant {
-            scenario: (&netsplit_model::presets::first().document()).into(),
+            scenario: (&netsplit_labs::presets::first().document()).into(),
             set: vec![("rate".to_owned(), "20/s".to_owned())],
         }];
         let values = |samples: &Samples, id: &str| -> Vec<_> {

@@ -1,6 +1,6 @@
 //! Lists the designs that a study runs.
 
-use netsplit_model::scenario::{ControlState, Widget};
+use netsplit_scenario::scenario::{ControlState, Widget};
 use netsplit_session::session::Design;
 
 use crate::store::{Range, Study};
@@ -8,7 +8,9 @@ use crate::ui::shared::Shared;
 use crate::workers::experiment::{ExperimentKind, ExperimentSpec};
 use crate::workers::reader::queries::{Addresses, EqualExcept};
 use crate::workers::sampler::DesignVariant;
-use netsplit_session::internal::{LinkedDesigns, Scale, ScenarioText};
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
+use netsplit_session::session::message::LinkedDesigns;
+use netsplit_session::session::scale::Scale;
 
 const MAX_SWEEP_VALUES: u32 = 11;
 

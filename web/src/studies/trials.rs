@@ -125,7 +125,8 @@ impl Task for Trials {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_session::internal::{LinkedDesigns, ScenarioText};
+    use netsplit_scenario::scenario::scenario_text::ScenarioText;
+    use netsplit_session::session::message::LinkedDesigns;
 
     use super::*;
     use crate::workers::experiment::ExperimentKind;

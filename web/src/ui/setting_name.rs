@@ -1,9 +1,9 @@
 //! Converts scenario paths to readable setting names.
 
 use netsplit_base::params::capitalize;
-use netsplit_scenario::internal::standard_path;
-use netsplit_session::internal::fault_title;
+use netsplit_scenario::scenario::standard_path;
 use netsplit_session::session::Design;
+use netsplit_session::session::fault_title::fault_title;
 
 /// Returns a readable name for `path`. For example, `calls.orders->stock.retry.attempts` becomes `Orders → Stock: retry attempts`.
 pub(crate) fn setting_name(design: &Design, path: &str) -> String {

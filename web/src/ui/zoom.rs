@@ -2,8 +2,9 @@
 
 use std::cell::Cell;
 
-use netsplit_picture::internal::{Drawn, MAX_FITTED_NODES};
-use netsplit_replay::internal::drawing::Drawing;
+use netsplit_picture::diagram::Drawn;
+use netsplit_picture::layout::design::MAX_FITTED_NODES;
+use netsplit_replay::figures::drawing::Drawing;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -10,10 +10,10 @@ pub mod tools;
 pub use netsplit_worker::protocol;
 pub(crate) use netsplit_worker::{experiment, optimization, sampler, server};
 
-use netsplit_model::internal::View;
-use netsplit_model::link::DEFAULT_SEED;
-use netsplit_session::internal::LinkedDesigns;
+use netsplit_labs::link::DEFAULT_SEED;
+use netsplit_labs::view::View;
 use netsplit_session::session::Documents;
+use netsplit_session::session::message::LinkedDesigns;
 
 /// Writes a view as the YAML of a block. Runs on the main thread, because it needs no simulation.
 pub(crate) fn block_text(designs: &LinkedDesigns, view: &View) -> String {
@@ -21,7 +21,7 @@ pub(crate) fn block_text(designs: &LinkedDesigns, view: &View) -> String {
         link.seed = view.seed.unwrap_or(DEFAULT_SEED);
         link.at = view.at;
         link.view = view.parameters();
-        netsplit_formats::internal::block_text(&link)
+        netsplit_formats::block::write::block_text(&link)
     });
     text.unwrap_or_else(|issues| format!("# {issues}\n"))
 }

@@ -1,8 +1,8 @@
 //! Autosave and "My designs". The elements and the storage are in `web/workspace/designs.js`, which loads on first use.
 
 use js_sys::futures::spawn_local;
-use netsplit_model::link::pack;
-use netsplit_model::scenario::read_json;
+use netsplit_labs::link::pack;
+use netsplit_scenario::scenario::read_json;
 use netsplit_session::session::Source;
 use serde_json::json;
 use yew::prelude::*;

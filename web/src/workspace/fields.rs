@@ -1,8 +1,11 @@
 //! Draws the fields of a part's form.
 
-use netsplit_model::scenario::{ControlState, Widget};
+use netsplit_scenario::scenario::{ControlState, Widget};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{Adjustment, FormButton, FormField, PartForm, Scale, StepCall};
+use netsplit_session::editor::adjustment::Adjustment;
+use netsplit_session::editor::form::{FormButton, FormField, PartForm};
+use netsplit_session::editor::steps::StepCall;
+use netsplit_session::session::scale::Scale;
 use yew::prelude::*;
 
 use crate::controls::field::Control;

@@ -1,6 +1,6 @@
 //! The dialogs that import a system and stress test a design. Their elements are in `static/system.js`, which loads on first use.
 
-use netsplit_model::link::DEFAULT_SEED;
+use netsplit_labs::link::DEFAULT_SEED;
 use netsplit_session::session::{Design, Source};
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! Buttons that choose which requests make the selected call: reads, writes or both.
 
-use netsplit_session::internal::OperationChoice;
+use netsplit_session::editor::operations::OperationChoice;
 
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The name and the main settings of the selected node, call or step, which the workspace adds to its dock.
 
-use netsplit_scenario::internal::{PartSetting, PartSlider};
+use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
 use wasm_bindgen::JsCast;

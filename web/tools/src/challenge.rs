@@ -1,9 +1,9 @@
 //! Grades challenge solutions for `static/challenge.js`.
 
 use js_sys::Function;
-use netsplit_core::experiment::challenge;
-use netsplit_core::params::Issues;
-use netsplit_core::scenario::Document;
+use netsplit_analysis::experiment::challenge;
+use netsplit_base::params::Issues;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;

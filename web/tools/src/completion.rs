@@ -5,7 +5,7 @@ mod schema;
 #[cfg(test)]
 mod tests;
 
-use netsplit_core::scenario::none_label;
+use netsplit_scenario::scenario::none_label;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -110,7 +110,7 @@ fn value_completions(document: &Value, item: &SchemaLocation<'_>) -> Vec<Value> 
         }
     }
     if item.path == ["v"] {
-        offer(&netsplit_core::scenario::VERSION.to_string(), "The current version.");
+        offer(&netsplit_scenario::scenario::VERSION.to_string(), "The current version.");
     }
     completions
 }

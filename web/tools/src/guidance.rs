@@ -3,17 +3,19 @@
 //! Arguments and results are JSON.
 
 use js_sys::Function;
-use netsplit_core::experiment::{self, Run};
-use netsplit_core::guidance::guide::{self, Answers};
-use netsplit_core::guidance::{
-    self, Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator, advisor,
+use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis};
+use netsplit_analysis::diagnosis::fix::words::Remedy;
+use netsplit_analysis::guidance;
+use netsplit_analysis::guidance::guide::{self, Answers};
+use netsplit_analysis::guidance::{
+    Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator, advisor,
 };
-use netsplit_core::internal::analysis::{Answer, Diagnosis, Remedy};
-use netsplit_core::internal::scenario::ScenarioText;
-use netsplit_core::internal::scenario::sentence::{Mention, Sentence, TextSpan};
-use netsplit_core::internal::session::checks;
-use netsplit_core::params::{Field, Issue, Issues};
-use netsplit_core::scenario::Document;
+use netsplit_base::params::{Field, Issue, Issues};
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
+use netsplit_scenario::sentence::{Mention, Sentence, TextSpan};
+use netsplit_session::session::checks::checks;
 use serde_json::{Value, json};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -31,7 +33,7 @@ fn with_simulator(
 ) -> Result<String, String> {
     let try_measure = || {
         let document = scenario.parse()?;
-        let seeds = guidance::affordable_seeds(&experiment::plan(&document)?, ADVICE_EVENT_BUDGET);
+        let seeds = guidance::affordable_seeds(&runner::plan(&document)?, ADVICE_EVENT_BUDGET);
         let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         measure(&document, &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run_jobs))
     };
@@ -61,7 +63,7 @@ fn answers_for_tile(
     tile: Option<&str>,
     on_run: &dyn Fn(),
 ) -> Result<Vec<Answer>, Issues> {
-    let run = experiment::run(document, seed)?;
+    let run = runner::run(document, seed)?;
     let checks = checks(&run.summary);
     let is_selected = |answer: &Answer| {
         let mut of_tile = checks.iter().filter(|check| Some(check.subject()) == tile);
@@ -90,7 +92,7 @@ pub fn diagnose(
     sample: Option<u32>,
 ) -> Result<String, String> {
     let answers = ScenarioText { json: scenario.into(), is_lab }.parse().and_then(|document| {
-        let run = experiment::run_sampled(&document, seed, sample)?;
+        let run = runner::run_sampled(&document, seed, sample)?;
         Ok(answers(&document, (&run, seed), &|_| true, &|| {}))
     });
     to_json_result(answers.map(|answers| json!(answers)))

@@ -7,18 +7,19 @@ use std::fmt::Display;
 use std::str::FromStr;
 
 use js_sys::{Function, Uint8Array};
-use netsplit_core::history::workload::{End, Tree};
-use netsplit_core::history::{Completion, History, ReadOptions, Value};
-use netsplit_core::input;
-use netsplit_core::params::capitalize;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::verdicts::checker::{
+use netsplit_analysis::views::{self, Excerpt};
+use netsplit_base::params::capitalize;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_checker::history::workload::{End, Tree};
+use netsplit_checker::history::{Completion, History, ReadOptions, Value};
+use netsplit_checker::verdicts::checker::{
     self, CheckOptions, CheckedHistory, CheckedWorkload, Report,
 };
-use netsplit_core::verdicts::evidence::{self, HEADINGS};
-use netsplit_core::verdicts::linearizability::Options;
-use netsplit_core::verdicts::workloads::Workload;
-use netsplit_core::views::{self, Excerpt};
+use netsplit_checker::verdicts::evidence;
+use netsplit_checker::verdicts::evidence::HEADINGS;
+use netsplit_checker::verdicts::linearizability::Options;
+use netsplit_checker::verdicts::workloads::Workload;
+use netsplit_formats::input;
 use netsplit_picture::{excerpt, svg};
 use serde_json::{Value as Json, json};
 use wasm_bindgen::JsValue;

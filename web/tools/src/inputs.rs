@@ -4,12 +4,15 @@
 
 use std::io::BufReader;
 
-use netsplit_core::config_import::{self, ImportOptions};
-use netsplit_core::input::{self, Decoder, InputError};
-use netsplit_core::internal::formats::{self, Content, Foreign};
-use netsplit_core::latency_import::{self, LatencyOptions};
-use netsplit_core::params::{Field, Issues, Path};
-use netsplit_core::scenario::Call;
+use netsplit_base::params::{Field, Issues, Path};
+use netsplit_formats::input::{self, Decoder, InputError};
+use netsplit_formats::reader;
+use netsplit_formats::reader::Content;
+use netsplit_formats::reader::foreign::Foreign;
+use netsplit_interop::config_import::{self, ImportOptions};
+use netsplit_interop::latency_import;
+use netsplit_interop::latency_import::LatencyOptions;
+use netsplit_scenario::scenario::Call;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -27,7 +30,7 @@ pub fn convert_scenario(bytes: &[u8]) -> Result<String, String> {
 #[wasm_bindgen(js_name = readInput, skip_typescript)]
 pub fn read_input(bytes: &[u8]) -> String {
     let mut result = json!({ "leftOut": [] });
-    match formats::read_input(bytes) {
+    match reader::read_input(bytes) {
         Ok(reading) => {
             result["leftOut"] = reading.left_out.into();
             match reading.content {

@@ -1,10 +1,14 @@
 //! Draws the pictures of Share.
 
 use js_sys::Function;
-use netsplit_core::internal::session::{Venue, source_link};
-use netsplit_core::params::Issues;
-use netsplit_picture::internal::{Drag, Framing, Runner, Stage, run_link};
+use netsplit_base::params::Issues;
+use netsplit_picture::stage::drag::Drag;
+use netsplit_picture::stage::panel::run_link;
+use netsplit_picture::stage::picture::Framing;
+use netsplit_picture::stage::{Runner, Stage};
 use netsplit_picture::theme::Theme;
+use netsplit_session::screen::lesson::Venue;
+use netsplit_session::session::source_link;
 use netsplit_worker::picture::{Film, Motion, PictureRequest};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -78,8 +82,8 @@ fn there_and_back(start: usize, last: usize) -> Vec<(usize, u16)> {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_core::link::Link;
-    use netsplit_core::session::Source;
+    use netsplit_labs::link::Link;
+    use netsplit_session::session::Source;
     use netsplit_worker::picture::PictureOptions;
 
     use super::*;

@@ -1,9 +1,9 @@
 //! Product defaults and configuration export, for `static/products.js`.
 
-use netsplit_core::config_export::{Format, export_selected};
-use netsplit_core::config_import::ImportFormat;
-use netsplit_core::products;
-use netsplit_core::scenario::{Document, read_json};
+use netsplit_interop::config_export::{Format, export_selected};
+use netsplit_interop::config_import::ImportFormat;
+use netsplit_interop::products;
+use netsplit_scenario::scenario::{Document, read_json};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 

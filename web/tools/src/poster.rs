@@ -1,10 +1,11 @@
 //! Draws the poster of a block for the remark plugin.
 
-use netsplit_core::block::{Block, BlockError, Source};
-use netsplit_core::internal::formats::{block_revisions, poster_name};
-use netsplit_core::internal::session::retimed_block;
-use netsplit_core::presets::Revision;
-use netsplit_picture::internal::Poster;
+use netsplit_formats::block::poster::poster_name;
+use netsplit_formats::block::revision::block_revisions;
+use netsplit_formats::block::{Block, BlockError, Source};
+use netsplit_labs::presets::Revision;
+use netsplit_picture::poster::Poster;
+use netsplit_session::message_fault::opening::retimed_block;
 use serde_json::json;
 use wasm_bindgen::prelude::wasm_bindgen;
 

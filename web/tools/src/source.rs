@@ -1,7 +1,7 @@
 //! Lossless edits of the scenario text in the page's editor.
 
-use netsplit_core::input;
-use netsplit_core::scenario::Document;
+use netsplit_formats::input;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 

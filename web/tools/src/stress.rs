@@ -1,12 +1,13 @@
 //! `netsplit report` for the page. `static/tools-worker.js` calls it.
 
 use js_sys::Function;
-use netsplit_core::experiment;
-use netsplit_core::guidance::advisor::Advice;
-use netsplit_core::guidance::{self, Assessment, Finding, Job, Rating, Simulator};
-use netsplit_core::internal::analysis::finding_cause;
-use netsplit_core::params::Issues;
-use netsplit_core::scenario::Document;
+use netsplit_analysis::guidance::advisor::Advice;
+use netsplit_analysis::guidance::{
+    self, Assessment, Finding, Job, Rating, Simulator, finding_cause,
+};
+use netsplit_base::params::Issues;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -66,7 +67,7 @@ fn fix_json(design: &Document, finding: &Finding, fix: &Assessment, passes: bool
     design_fix.fix.retain(|(path, _)| !path.starts_with("faults."));
     let apply_fix = |advice: &Advice, document: &Document| {
         let fixed_document = advice.mend(document).ok()?;
-        (fix.rating != Rating::Harmful && experiment::plan(&fixed_document).is_ok())
+        (fix.rating != Rating::Harmful && runner::plan(&fixed_document).is_ok())
             .then(|| fixed_document.text())
     };
     let effects = fix.trials.iter().map(|(_, effect)| effect.to_string());

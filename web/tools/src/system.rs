@@ -3,10 +3,10 @@
 use std::io::{self, Cursor, Read};
 
 use js_sys::{Function, Uint8Array};
-use netsplit_core::params::Issues;
-use netsplit_core::summary::Histogram;
-use netsplit_core::system_import::{EntryFit, Importer, Model, QuantileFit};
-use netsplit_core::unit::Unit;
+use netsplit_base::params::Issues;
+use netsplit_base::summary::Histogram;
+use netsplit_base::unit::Unit;
+use netsplit_interop::system_import::{EntryFit, Importer, Model, QuantileFit};
 use netsplit_picture::{chart, svg};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;

@@ -7,8 +7,8 @@ use netsplit_analysis::experiment::seeds::Estimate;
 use netsplit_analysis::experiment::{Experiment, Trial, TrialId};
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
-use netsplit_model::link::Link;
-use netsplit_session::internal::LinkedDesigns;
+use netsplit_labs::link::Link;
+use netsplit_session::session::message::LinkedDesigns;
 use netsplit_session::session::{Documents, Source};
 use serde::{Deserialize, Serialize};
 

@@ -1,11 +1,10 @@
 //! "Find the cheapest": the page's request, and the optimizer that runs in the coordinator.
 
 use netsplit_analysis::experiment::TrialId;
-use netsplit_analysis::experiment::optimize::{
-    Axis, DesignResult, Optimizer, Options, Outcome, Phase, Space,
-};
+use netsplit_analysis::experiment::optimize::{DesignResult, Optimizer, Options, Outcome, Phase};
+use netsplit_analysis::experiment::space::{Axis, Space};
 use netsplit_base::params::{Issue, Issues};
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
 use serde::{Deserialize, Serialize};
 
 use super::experiment::{Job, Report, Reporting};

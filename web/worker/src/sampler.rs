@@ -3,7 +3,7 @@
 
 use netsplit_analysis::experiment::TrialId;
 use netsplit_analysis::experiment::seeds::{Design, RunResults};
-use netsplit_scenario::internal::ScenarioText;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::experiment::{Coordinator, ExperimentSpec, Job, Report, TRIAL_BACKLOG};
@@ -130,7 +130,7 @@ mod tests {
     #[test]
     fn a_run_returns_results_or_an_error() {
         let variant = |value: &str| DesignVariant {
-            scenario: (&netsplit_model::presets::first().document()).into(),
+            scenario: (&netsplit_labs::presets::first().document()).into(),
             set: vec![("rate".to_owned(), value.to_owned())],
         };
         let designs: Vec<_> = [variant("200/s"), variant("fast")].iter().map(plan_design).collect();

@@ -51,7 +51,7 @@ impl Area {
     /// The Cargo options that select the area's integration tests, if any.
     pub(super) fn integration_test_options(&self) -> &'static [&'static str] {
         match self.crate_folder {
-            "scenario" => &["--cargo-arg=--package=netsplit-model", "--cargo-arg=--test=model"],
+            "scenario" => &["--cargo-arg=--package=netsplit-labs", "--cargo-arg=--test=labs"],
             _ => &[],
         }
     }

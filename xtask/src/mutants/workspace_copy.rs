@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 /// The crates under `core/`, by the suffix of their package names.
 const CRATES: [&str; 12] = [
-    "core", "base", "machines", "checker", "engine", "scenario", "replay", "model", "analysis",
+    "core", "base", "machines", "checker", "engine", "scenario", "replay", "labs", "analysis",
     "formats", "interop", "session",
 ];
 

@@ -2,14 +2,11 @@
 
 use super::tokens::{Token, before_tests, strip_prefix};
 
-/// The import name of the crate that exports the patterns (store modes, node kinds and call policies).
-pub(super) const MODEL_CRATE: &str = "netsplit_model";
-
-/// The internal crate that `netsplit_model` re-exports under the same module names.
-const SCENARIO_CRATE: &str = "netsplit_scenario";
+/// The import name of the crate that defines the patterns (store modes, node kinds and call policies).
+pub(super) const SCENARIO_CRATE: &str = "netsplit_scenario";
 
 /// First segments of the paths that are resolved.
-const PATH_ROOTS: [&str; 5] = ["crate", "super", "self", MODEL_CRATE, SCENARIO_CRATE];
+const PATH_ROOTS: [&str; 4] = ["crate", "super", "self", SCENARIO_CRATE];
 
 const SEPARATOR: &[&str] = &[":", ":"];
 
@@ -19,10 +16,10 @@ pub(super) fn module(path: &str) -> Option<Vec<String>> {
     let name = folder.strip_prefix("core/").or((folder == "core").then_some(folder))?;
     let file = file.strip_suffix(".rs")?;
     let segments = file.strip_suffix("/mod").unwrap_or(file).split('/');
-    let mut module_path = vec![format!("netsplit_{name}").replace(SCENARIO_CRATE, MODEL_CRATE)];
+    let mut module_path = vec![format!("netsplit_{name}")];
     module_path.extend(segments.map(str::to_owned));
     let is_test = module_path.iter().any(|word| word == "tests");
-    (!is_test && file != "lib" && module_path[1] != "internal").then_some(module_path)
+    (!is_test && file != "lib").then_some(module_path)
 }
 
 /// Returns the absolute form of every path in non-test code that starts with one of `PATH_ROOTS`.
@@ -33,15 +30,8 @@ pub(super) fn imports(tokens: &[Token], importer: &[String]) -> Vec<Vec<String>>
 }
 
 fn collect_imports(mut tokens: &[Token], importer: &[String], paths: &mut Vec<Vec<String>>) {
-    // Skip the facade's re-exports. They preserve published paths, and new patterns do not add to them.
-    let is_facade = importer[0] == "netsplit_core";
     while let [first, rest @ ..] = tokens {
-        if is_facade && strip_prefix(tokens, &["pub", "use"]).is_some() {
-            let end = rest.iter().position(|token| token.text == ";");
-            tokens = &rest[end.unwrap_or(rest.len())..];
-        } else if strip_prefix(rest, SEPARATOR).is_some()
-            && PATH_ROOTS.contains(&first.text.as_str())
-        {
+        if strip_prefix(rest, SEPARATOR).is_some() && PATH_ROOTS.contains(&first.text.as_str()) {
             paths.extend(
                 expand_use_tree(tokens).iter().filter_map(|path| absolute_path(importer, path)),
             );
@@ -74,11 +64,11 @@ pub(super) fn expand_use_tree(tokens: &[Token]) -> Vec<Vec<&str>> {
 
 /// The absolute form of a path that begins with one of `PATH_ROOTS`.
 fn absolute_path(importer: &[String], path: &[&str]) -> Option<Vec<String>> {
-    let path: Vec<_> = path.iter().map(|word| word.replace(SCENARIO_CRATE, MODEL_CRATE)).collect();
+    let path: Vec<_> = path.iter().map(|word| (*word).to_owned()).collect();
     let super_count = path.iter().take_while(|word| *word == "super").count();
     let rest = path.get(super_count.max(1)..)?;
     let base = match path.first()?.as_str() {
-        MODEL_CRATE => &path[..1],
+        SCENARIO_CRATE => &path[..1],
         "crate" => importer.get(..1)?,
         _ => importer.get(..importer.len().checked_sub(super_count)?)?,
     };
@@ -92,7 +82,7 @@ mod tests {
     #[test]
     fn groups_relative_paths_and_paths_in_code_are_resolved() {
         let importer = module("core/analysis/src/views/lanes/mod.rs").expect("a module");
-        let code = "use crate::{a::{B, C}, d};\nuse super::e;\nfn f() -> netsplit_model::g::H {}\n#[cfg(test)]\nmod tests {\n    use crate::i;\n}\n";
+        let code = "use crate::{a::{B, C}, d};\nuse super::e;\nfn f() -> netsplit_scenario::g::H {}\n#[cfg(test)]\nmod tests {\n    use crate::i;\n}\n";
         let paths: Vec<_> = imports(&crate::tidy::SourceFile::new("", code).tokens, &importer)
             .iter()
             .map(|path| path.join("::"))
@@ -104,7 +94,7 @@ mod tests {
                 "netsplit_analysis::a::C",
                 "netsplit_analysis::d",
                 "netsplit_analysis::views::e",
-                "netsplit_model::g::H"
+                "netsplit_scenario::g::H"
             ]
         );
     }

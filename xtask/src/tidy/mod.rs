@@ -88,16 +88,18 @@ impl SourceFile {
 type Rule = fn(&SourceFile) -> Vec<Finding>;
 
 /// The rules for the Rust files under each folder. Every folder must contain at least one such file.
-const RULES: [(&str, &[Rule]); 4] = [
+const RULES: [(&str, &[Rule]); 6] = [
     (
         "",
         &[
             length::check_file,
             length::check_functions,
             names::check_modules,
-            reexports::check_internal_globs,
+            reexports::check_hidden_items,
         ],
     ),
+    ("core/", &[reexports::check_foreign_reexports]),
+    ("picture/", &[reexports::check_foreign_reexports]),
     ("core/scenario/src/", &[layers::check_import_layers]),
     ("core/machines/src/", &[matches::check_wildcard_arms]),
     (

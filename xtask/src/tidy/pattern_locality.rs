@@ -1,7 +1,7 @@
 //! Keeps each pattern local: a store mode, node kind or call policy has its own folder, which few other files
 //! may import.
 
-use super::imports::{MODEL_CRATE, imports, module};
+use super::imports::{SCENARIO_CRATE, imports, module};
 use super::{Finding, SourceFile};
 use crate::TaskResult;
 
@@ -48,13 +48,13 @@ fn declared_pattern(path: &str) -> Option<(&str, &str)> {
     FAMILIES.contains(&family).then_some((family, pattern))
 }
 
-/// Returns the paths that a file imports from the model's top-level modules, excluding the module that contains the file.
+/// Returns the paths that a file imports from the scenario crate's top-level modules, excluding the module that contains the file.
 fn foreign_imports(source: &SourceFile) -> Vec<Vec<String>> {
     let Some(importer) = module(&source.path) else {
         return Vec::new();
     };
     let mut paths = imports(&source.tokens, &importer);
-    paths.retain(|path| path.len() > 2 && path[0] == MODEL_CRATE && path[..2] != importer[..2]);
+    paths.retain(|path| path.len() > 2 && path[0] == SCENARIO_CRATE && path[..2] != importer[..2]);
     paths
 }
 
@@ -79,7 +79,6 @@ mod tests {
     fn a_pattern_imported_by_too_many_files_is_reported() {
         let importing_file = |path| (path, "use crate::{params, stores::quorum::params::Quorum};");
         let files_at_limit = [
-            ("core/src/plan.rs", "pub use netsplit_model::stores::quorum::Quorum;"),
             ("core/scenario/src/node_kinds/cache/params.rs", ""),
             ("core/scenario/src/policies/breaker/params.rs", ""),
             importing_file("core/scenario/src/stores/quorum/params.rs"),
@@ -90,8 +89,9 @@ mod tests {
             ("core/scenario/src/a.rs", "// crate::stores::quorum\nuse crate::consensus::quorum;"),
         ];
         assert_eq!(count_findings(&files_at_limit), 0);
-        let facade = ("core/session/src/editor/mod.rs", "use netsplit_model::stores::quorum;");
-        for extra_importer in [importing_file("core/scenario/src/runner/mod.rs"), facade] {
+        let other_crate =
+            ("core/session/src/editor/mod.rs", "use netsplit_scenario::stores::quorum;");
+        for extra_importer in [importing_file("core/scenario/src/runner/mod.rs"), other_crate] {
             assert_eq!(count_findings(&[&files_at_limit[..], &[extra_importer]].concat()), 1);
         }
     }

@@ -1,62 +1,59 @@
-//! Bans glob re-exports of other crates in `internal` modules, because they hide where an item is defined.
+//! An item has one public path, in the crate that defines it, and that path is documented.
 
 use super::imports::expand_use_tree;
-use super::tokens::{Token, strip_prefix, walk};
+use super::tokens::strip_prefix;
 use super::{Finding, SourceFile};
 
-/// Reports each glob re-export of another crate in an `internal` module or its submodules.
-pub(super) fn check_internal_globs(source: &SourceFile) -> Vec<Finding> {
-    let mut local_roots = vec!["crate", "self", "super"];
-    let mut modules = Vec::new();
-    walk(&source.tokens, &mut |rest| {
-        if let Some([name, body, ..]) = strip_prefix(rest, &["mod"]) {
-            local_roots.push(&name.text);
-            modules.extend((name.text == "internal").then_some(&body.children));
-        }
-    });
-    if source.path.split(['/', '.']).any(|part| part == "internal") {
-        modules = vec![&source.tokens];
+/// The roots of the crates that users depend on. They re-export what their manual page needs.
+const FACADES: [&str; 3] =
+    ["core/src/lib.rs", "core/machines/src/lib.rs", "core/checker/src/lib.rs"];
+
+/// Reports each public re-export of another Netsplit crate.
+pub(super) fn check_foreign_reexports(source: &SourceFile) -> Vec<Finding> {
+    if FACADES.contains(&source.path.as_str()) {
+        return Vec::new();
     }
-    let check = |rest: &[Token]| {
-        let mut paths = expand_use_tree(reexported_tree(rest)?).into_iter();
-        let glob = paths.find(|path| path.ends_with(&["*"]) && !local_roots.contains(&path[0]))?;
+    source.scan(&source.tokens, |tokens| {
+        let mut paths = expand_use_tree(strip_prefix(tokens, &["pub", "use"])?).into_iter();
+        let path = paths.find(|path| path[0].starts_with("netsplit_"))?;
         Some(format!(
-            "expected named re-exports in `internal`, found `{}`: import from the defining crate",
-            glob.join("::")
+            "`{}` is re-exported: import it from the crate that defines it",
+            path.join("::")
         ))
-    };
-    modules.into_iter().flat_map(|tokens| source.scan(tokens, check)).collect()
+    })
 }
 
-/// The use tree of the re-export that the tokens start with, without a leading `::`.
-fn reexported_tree(tokens: &[Token]) -> Option<&[Token]> {
-    let tree = strip_prefix(tokens, &["pub", "use"])
-        .or_else(|| strip_prefix(tokens, &["pub", "(", "use"]))?;
-    Some(strip_prefix(tree, &[":", ":"]).unwrap_or(tree))
+/// Reports each item that is public but hidden from the documentation.
+pub(super) fn check_hidden_items(source: &SourceFile) -> Vec<Finding> {
+    source.scan(&source.tokens, |tokens| {
+        let arguments = &strip_prefix(tokens, &["doc"])?.first()?.children;
+        strip_prefix(arguments, &["hidden"])?;
+        Some("this item is hidden: document it, or make it private".to_owned())
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn reported_lines(path: &str, text: &str) -> Vec<usize> {
-        let findings = check_internal_globs(&SourceFile::new(path, text));
+    fn lines(findings: &[Finding]) -> Vec<usize> {
         findings.iter().map(|finding| finding.line).collect()
     }
 
     #[test]
-    fn only_globs_of_other_crates_are_reported() {
-        let text = "pub use other::internal::*;
-            pub mod a { pub(crate) use ::other::{B, c::*}; }
-            pub use {crate::d::*, a::*, other::E};
-            use other::*;";
-        assert_eq!(reported_lines("core/src/internal.rs", text), [1, 2]);
+    fn only_a_facade_may_export_another_crate() {
+        let text = "pub use netsplit_base::time::*;
+            pub use {crate::a::B, netsplit_engine::C};
+            pub use d::E;
+            use netsplit_base::F;";
+        let check = |path| check_foreign_reexports(&SourceFile::new(path, text));
+        assert_eq!(lines(&check("core/labs/src/lib.rs")), [1, 2]);
+        assert_eq!(check("core/src/lib.rs"), []);
     }
 
     #[test]
-    fn only_internal_modules_are_checked() {
-        let text = "pub use other::*;\npub mod internal { pub use other::*; }";
-        assert_eq!(reported_lines("core/src/lib.rs", text), [2]);
-        assert_eq!(reported_lines("core/src/internal/tested.rs", text), [1, 2]);
+    fn a_hidden_item_is_reported() {
+        let text = "#[doc(inline)]\npub use a::B;\n#[doc(hidden)]\npub fn c() {}";
+        assert_eq!(lines(&check_hidden_items(&SourceFile::new("core/src/lib.rs", text))), [3]);
     }
 }

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use netsplit_core::internal::base::Caveat;
-use netsplit_core::internal::scenario::{Caveats, pooled_warnings};
+use netsplit_base::caveat::Caveat;
+use netsplit_scenario::evaluation::warnings::{Caveats, pooled_warnings};
 use serde::Serialize;
 
 use crate::output::sanitize_line;

@@ -1,15 +1,13 @@
 //! Runs the `netsplit` blocks of Markdown files and checks their expectations.
 
-use netsplit_core::block::{Case, Resolved};
-use netsplit_core::internal::analysis::default_caveats;
-use netsplit_core::internal::formats::{
-    block_revisions, page_truncation, pinned_engine, run_case, with_engine,
-};
-use netsplit_core::internal::scenario::Caveats;
-use netsplit_core::internal::session::outcome_word;
-use netsplit_core::params::{Issues, unknown};
-use netsplit_core::scenario::RunLimits;
-use netsplit_core::summary::{CheckOutcome, ObjectiveResult, Summary};
+use netsplit_analysis::diagnosis::answer::default_caveats;
+use netsplit_base::params::{Issues, unknown};
+use netsplit_base::summary::{CheckOutcome, ObjectiveResult, Summary};
+use netsplit_engine::plan::RunLimits;
+use netsplit_formats::block::revision::{block_revisions, pinned_engine, with_engine};
+use netsplit_formats::block::{Case, Resolved, page_truncation, run_case};
+use netsplit_scenario::evaluation::warnings::Caveats;
+use netsplit_session::session::checks::outcome_word;
 use rayon::prelude::*;
 use serde::Serialize;
 

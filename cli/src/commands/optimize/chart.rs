@@ -1,7 +1,7 @@
 //! An ASCII scatter plot of cost and latency.
 
-use netsplit_core::experiment::optimize::{DesignResult, Status};
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::optimize::{DesignResult, Status};
+use netsplit_base::unit::Unit;
 
 use crate::table::Table;
 

@@ -5,15 +5,16 @@ mod text;
 
 use std::iter;
 
-use netsplit_core::experiment::optimize::{DesignResult, Optimizer, Outcome, Phase, Space};
-use netsplit_core::experiment::seeds::Design;
-use netsplit_core::link::Link;
-use netsplit_core::params::Issues;
-use netsplit_core::scenario;
-use netsplit_core::summary::CheckOutcome;
+use netsplit_analysis::experiment::optimize::{DesignResult, Optimizer, Outcome, Phase};
+use netsplit_analysis::experiment::seeds::Design;
+use netsplit_analysis::experiment::space::Space;
+use netsplit_base::params::Issues;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_labs::link::Link;
 use netsplit_picture::chart::frontier;
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
+use netsplit_scenario::editing;
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
@@ -80,7 +81,7 @@ fn search(mut optimizer: Optimizer, progress: &Progress) -> Outcome {
 
 /// The relative link to a design.
 fn design_link(mut link: Link, design: &DesignResult) -> Result<String, Issues> {
-    scenario::change(&mut link.document, &design.settings)?;
+    editing::change(&mut link.document, &design.settings)?;
     Ok(link.address())
 }
 

@@ -1,9 +1,9 @@
 //! The result of `optimize` as text.
 
-use netsplit_core::experiment::optimize::{DesignResult, Outcome, Status};
-use netsplit_core::internal::scenario::bound_prefix;
-use netsplit_core::summary::CheckOutcome;
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::optimize::{DesignResult, Outcome, Status};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_base::unit::Unit;
+use netsplit_scenario::censoring::bound_prefix;
 
 use super::chart;
 use crate::output::{RAISE_LIMITS_ADVICE, sanitize_line};

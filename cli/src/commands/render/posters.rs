@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-use netsplit_core::params::{Issue, Issues};
-use netsplit_core::summary::CheckOutcome;
-use netsplit_picture::internal::Poster;
+use netsplit_base::params::{Issue, Issues};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_picture::poster::Poster;
 use rayon::prelude::*;
 
 use crate::arguments::{Render, run_limits};

@@ -2,17 +2,18 @@
 
 use std::rc::Rc;
 
-use netsplit_base::internal::Caveat;
+use netsplit_base::caveat::Caveat;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
+use netsplit_scenario::assumptions::custom_document;
+use netsplit_scenario::cause::Cause;
 use netsplit_scenario::editing::change;
-use netsplit_scenario::internal::cause::Cause;
-use netsplit_scenario::internal::sentence::Sentence;
-use netsplit_scenario::internal::{default_notices, is_custom_design, symptom_ids};
+use netsplit_scenario::evaluation::defaults::{default_notices, symptom_ids};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence::Sentence;
 use serde::ser::{Serialize, SerializeStruct, Serializer};
 
 use super::check::Check;
@@ -24,9 +25,9 @@ use super::review::Review;
 use super::sliced::RunDiagnosis;
 use super::trigger::{ClearedFaults, Triggers};
 use super::{Findings, diagnose};
-use crate::experiment;
+use crate::diagnosis::{CauseChain, Profile};
 use crate::guidance::simulator::{Job, Simulator};
-use crate::internal::{CauseChain, Profile};
+use netsplit_scenario::runner;
 
 /// The most events that [`Diagnosis::of`] repeats with tracing.
 pub const MAX_EVENTS_TO_TRACE: f64 = 1e6;
@@ -257,7 +258,7 @@ impl Serialize for Answer {
 
 /// The notices about default settings that contribute to a run's bad results. A lab has none, because its defaults are deliberate.
 pub fn default_caveats(run: &Run, seed: u32) -> Vec<Caveat> {
-    if is_custom_design(&run.plan) { Diagnosis::of(run, seed).caveats } else { Vec::new() }
+    if custom_document(&run.plan).is_some() { Diagnosis::of(run, seed).caveats } else { Vec::new() }
 }
 
 /// Like [`default_caveats`], for a run that has been traced. No notice blames a fault that `diagnosis` has cleared.
@@ -294,5 +295,5 @@ fn notices(
 fn replan(document: &Document, setting: (String, String)) -> Option<Plan> {
     let mut document = document.clone();
     change(&mut document, &[setting]).ok()?;
-    experiment::plan(&document).ok()
+    runner::plan(&document).ok()
 }

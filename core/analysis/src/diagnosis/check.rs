@@ -2,13 +2,15 @@
 
 use super::failure::Failure;
 use crate::guidance::simulator::{Sample, check_results};
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
-use netsplit_scenario::internal::cause::{Family, Harm};
-use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
-use netsplit_scenario::internal::{Declaration, bound_prefix};
+use netsplit_scenario::cause::{Family, Harm};
+use netsplit_scenario::censoring::bound_prefix;
+use netsplit_scenario::results::Declaration;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Quantity, Sentence};
 
 /// The distance from passing that is assigned to a run without a value to compare with the threshold.
 const UNMEASURED_GAP: f64 = f64::MAX;

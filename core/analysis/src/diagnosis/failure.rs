@@ -2,17 +2,17 @@
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
-use netsplit_scenario::internal::sentence::Sentence;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence::Sentence;
 
 use super::Findings;
 use super::check::Check;
 use super::fix::Candidate;
 use super::goal::{Goal, Target};
 use super::reruns::{Budget, Reruns};
-use crate::experiment;
 use crate::guidance::assessment::{Assessment, Rating, assess};
 use crate::guidance::simulator::{Sample, Simulator};
+use netsplit_scenario::runner;
 
 /// The diagnosis of an SLO or built-in correctness check that failed, or was inconclusive, on at least one seed.
 #[derive(Clone, Debug)]
@@ -76,7 +76,7 @@ impl Failure {
 /// # Errors
 /// Every validation error in the scenario.
 pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Failure>, Issues> {
-    experiment::plan(document)?;
+    runner::plan(document)?;
     let baseline = simulator.run_all_seeds(document)?;
     let checks = Check::unmet_in(&baseline);
     let names: Vec<_> = checks.iter().map(|check| check.name.clone()).collect();

@@ -2,28 +2,33 @@
 //!
 //! `run` and the page (`answer`), `lint` (`failure`) and `report` (`guidance::stress`) all call [`diagnose`], and differ in goal and budget.
 
-pub(crate) mod answer;
+pub mod answer;
 pub(crate) mod cause;
 mod check;
 pub(crate) mod failure;
-pub(crate) mod fix;
+pub mod fix;
 pub(crate) mod goal;
 pub(crate) mod reruns;
-pub(crate) mod review;
-pub(crate) mod sliced;
-pub(crate) mod trigger;
+pub mod review;
+pub mod sliced;
+pub mod trigger;
 
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_scenario::scenario::Document;
 
 use crate::distinct::distinct;
 use crate::guidance::simulator::{Sample, without_lesson};
-use crate::internal::CauseChain;
 use fix::search::{SearchResult, search};
 use fix::trials::Trials;
 use goal::{Goal, Target};
 use reruns::Reruns;
 use trigger::{TriggerSearch, Triggers};
+
+pub use cause::callouts::measure_causes;
+pub use cause::change::{
+    Attribution, CauseChain, Change, ChangeStudy, MAX_SEEDS, MAX_STATEMENT_WORDS, Profile,
+    Profiler, Scope, first_that_fits, fits_statement,
+};
 
 /// The fraction of a budget that the search for triggers may use, so that many faults leave enough for the fix.
 const TRIGGER_BUDGET_RATIO: f64 = 1.0 / 3.0;

@@ -5,14 +5,16 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::{evaluate, skip_fault_free_run, symptom_ids};
+use netsplit_scenario::cause::Harm;
+use netsplit_scenario::evaluation::defaults::symptom_ids;
+use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::runner::evaluate;
 use netsplit_scenario::runner::{Run, simulation};
 use netsplit_scenario::scenario::Document;
 
+use crate::diagnosis::{CauseChain, Profile};
 use crate::experiment::store::RunKey;
 use crate::guidance::simulator::{Sample, Simulator};
-use crate::internal::{CauseChain, Profile};
 
 /// The cost of measuring the causes of a run, in plain runs.
 const TRACING_COST: u64 = 3;

@@ -7,7 +7,7 @@ use std::cell::OnceCell;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::simulation::Progress;
-use netsplit_scenario::internal::symptom_ids;
+use netsplit_scenario::evaluation::defaults::symptom_ids;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 
@@ -15,9 +15,9 @@ use super::TRIGGER_BUDGET_RATIO;
 use super::cause::change::{CauseChain, FocusedProfiler};
 use super::check::Check;
 use super::trigger::{ClearedFaults, TriggerSearch, Triggers};
+use crate::diagnosis::answer::{EXPERIMENT_EVENT_BUDGET, MAX_EVENTS_TO_TRACE};
 use crate::experiment::store::{Detail, PlannedRun, RunKey, RunStore};
 use crate::guidance::simulator::planning_events;
-use crate::internal::{EXPERIMENT_EVENT_BUDGET, MAX_EVENTS_TO_TRACE};
 
 /// Why a run fails its first failed SLO, or else has its worst symptom.
 #[derive(Clone, Debug)]

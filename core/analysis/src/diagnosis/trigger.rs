@@ -4,9 +4,10 @@ pub(super) mod suspects;
 
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::cause::Family;
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_scenario::cause::Family;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::check::Check;
 use crate::guidance::advisor::with_settings;

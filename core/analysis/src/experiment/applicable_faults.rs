@@ -4,11 +4,11 @@ use std::slice::from_ref;
 
 use netsplit_base::params::{Field, Issue, Issues, Path};
 use netsplit_scenario::editing::apply;
-use netsplit_scenario::internal::has_service_time;
+use netsplit_scenario::planner::faults::has_service_time;
 use netsplit_scenario::scenario::{ControlState, Document, Fault, FaultKind, Widget, parameters};
 use serde_json::{Value, json};
 
-use super::plan;
+use netsplit_scenario::runner::plan;
 
 /// Lists the faults that can be injected into `part`, which names a node, a process or a call. Each fault is scenario JSON
 /// with default settings and a start time of 0 s.
@@ -105,14 +105,14 @@ mod tests {
     use super::*;
 
     fn fault_kinds(part: &str) -> Vec<String> {
-        let faults = applicable_faults(&netsplit_model::presets::first().document(), part);
+        let faults = applicable_faults(&netsplit_labs::presets::first().document(), part);
         let kind = |fault: &Value| fault["fault"].as_str().unwrap_or_default().to_owned();
         faults.iter().map(kind).collect()
     }
 
     #[test]
     fn individually_valid_faults_are_valid_together() {
-        let document = netsplit_model::presets::first().document();
+        let document = netsplit_labs::presets::first().document();
         for part in ["users", "app", "app/2", "db", "app->db"] {
             let mut valid_individually = candidate_faults(&document, part);
             let valid_together = compatible_subset(&document, valid_individually.clone());

@@ -15,7 +15,8 @@ use netsplit_scenario::scenario::Document;
 use super::seeds::Estimate;
 use super::trial::{Experiment, Reseed, Trial, TrialId, TrialResult};
 use super::violated::{checks_to_evaluate, evaluate_checks};
-use super::{InconclusiveRuns, Probability, RequestGoal, evaluate_recording, plan, record};
+use super::{InconclusiveRuns, Probability, RequestGoal};
+use netsplit_scenario::runner::{evaluate_recording, plan, record};
 
 /// The number of evenly spaced branch points in the first round.
 const INITIAL_BRANCH_POINTS: u32 = 5;

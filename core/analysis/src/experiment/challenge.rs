@@ -3,8 +3,9 @@
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Slo;
-use netsplit_model::presets;
-use netsplit_scenario::internal::{Caveats, pooled_warnings, value_text};
+use netsplit_labs::presets;
+use netsplit_scenario::censoring::value_text;
+use netsplit_scenario::evaluation::warnings::{Caveats, pooled_warnings};
 use netsplit_scenario::scenario::Document;
 use serde::Serialize;
 

@@ -8,17 +8,17 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Catalogue, Plan, Slo};
 use netsplit_engine::recording::Level;
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::{Caveats, RunCaveats, evaluate};
+use netsplit_scenario::evaluation::warnings::{Caveats, RunCaveats};
 use netsplit_scenario::runner::objective_of;
+use netsplit_scenario::runner::{Run, catalogue, evaluate, plan, record};
 use netsplit_scenario::scenario::{Claim, Document};
 use serde_json::{Value, json};
 
 use super::improvement::{Improvement, RunResults};
-use super::{Run, catalogue, plan, record};
-use crate::internal::default_caveats;
+use crate::diagnosis::answer::default_caveats;
 
 /// A claimed violation must occur on this seed, because a lab opens with it.
-const DEFAULT_SEED: u32 = netsplit_model::link::DEFAULT_SEED;
+const DEFAULT_SEED: u32 = netsplit_labs::link::DEFAULT_SEED;
 
 /// The result of testing a claim (a statement about a lab's expected behaviour) on all its seeds.
 #[derive(Clone, PartialEq, Debug)]
@@ -281,7 +281,7 @@ fn prefix_claim_path(index: usize, mut issues: Issues) -> Issues {
 ///
 /// # Errors
 /// All problems, with the path of the claim.
-pub fn validate_claims(document: &Document) -> Result<(), Issues> {
+pub(crate) fn validate_claims(document: &Document) -> Result<(), Issues> {
     let mut issues = Issues::default();
     for (index, claim) in document.scenario()?.claims.iter().enumerate() {
         let path = Path::root().child("claims").child(&index.to_string());
@@ -303,7 +303,7 @@ mod tests {
 
     #[test]
     fn claims_with_the_same_settings_share_their_runs() {
-        let mut document = netsplit_model::presets::first().document();
+        let mut document = netsplit_labs::presets::first().document();
         let claims = json!([
             { "says": "a", "holds": "availability >= 1%", "seeds": 3 },
             { "says": "b", "set": { "attempts": 2 }, "holds": "availability >= 1%", "seeds": 2 },

@@ -6,12 +6,12 @@ use netsplit_base::summary::Summary;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
-use netsplit_scenario::internal::{evaluate, skip_fault_free_run};
+use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
 use netsplit_scenario::runner::record;
+use netsplit_scenario::runner::{Run, evaluate};
 
-use super::Run;
 use super::seeds::{Design, RunResults};
-use crate::internal::default_caveats;
+use crate::diagnosis::answer::default_caveats;
 
 /// Simulates one run of a study, whose caveats include those about unset defaults.
 pub(crate) fn diagnosed_run(plan: &Arc<Plan>, seed: u32) -> Run {

@@ -9,10 +9,11 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
 use netsplit_scenario::editing::changed;
 use netsplit_scenario::evaluation;
-use netsplit_scenario::internal::{is_incident_metric, skip_fault_free_run};
+use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::incident::is_incident_metric;
 use netsplit_scenario::scenario::{Claim, Document};
 
-use super::{plan, record};
+use netsplit_scenario::runner::{plan, record};
 
 /// The metrics that are checked for regressions in every scenario, in addition to those in `story.tiles`.
 const HEADLINE_METRICS: [&str; 3] = ["availability", "goodput", "p99"];

@@ -16,7 +16,7 @@ pub(crate) fn drop_dangling_items(document: &mut Document) {
 
 /// Drops only the items that prevent a run. Unlike [`drop_dangling_items`], it does not plan the design of each claim and experiment.
 pub(crate) fn drop_unplannable_items(document: &mut Document) {
-    drop_rejected_items(document, |document| super::plan(document).err());
+    drop_rejected_items(document, |document| netsplit_scenario::runner::plan(document).err());
 }
 
 fn drop_rejected_items(document: &mut Document, find_issues: fn(&Document) -> Option<Issues>) {

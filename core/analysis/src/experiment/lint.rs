@@ -5,7 +5,8 @@ use netsplit_engine::plan::{Notice, Plan, Slo};
 use netsplit_machines::resilience::BreakerSettings;
 use netsplit_scenario::scenario::{Document, Scenario};
 
-use super::{catalogue, plan, validate_claims, validate_tries};
+use super::{validate_claims, validate_tries};
+use netsplit_scenario::runner::{catalogue, plan};
 
 /// Validates a scenario, including its claims (expected results) and suggested experiments. Returns the compiled scenario, and warnings about
 /// settings that are valid but ineffective.

@@ -1,7 +1,7 @@
 //! Means over runs in which a duration was cut off.
 
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::{bound_prefix, has_lower_bound};
+use netsplit_scenario::censoring::{bound_prefix, has_lower_bound};
 
 use super::seeds::{PairedComparison, RunResults};
 

@@ -13,7 +13,6 @@
 
 mod applicable_faults;
 pub mod causality;
-#[doc(hidden)]
 pub mod challenge;
 pub(crate) mod claims;
 pub(crate) mod diagnosis;
@@ -21,14 +20,14 @@ mod improvement;
 mod inconclusive;
 mod leftovers;
 mod lint;
-pub(crate) mod lower_bounds;
+pub mod lower_bounds;
 pub mod optimize;
 mod probability;
 mod request_goal;
 pub mod search;
 pub mod seeds;
 pub mod space;
-pub(crate) mod store;
+pub mod store;
 pub mod sweep;
 #[cfg(test)]
 mod tests;
@@ -38,16 +37,15 @@ mod tries;
 mod violated;
 
 pub use applicable_faults::applicable_faults;
-pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_claims};
+use claims::validate_claims;
+pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, run_claims};
 pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, InconclusiveRuns};
 pub(crate) use leftovers::{drop_dangling_items, drop_unplannable_items};
 pub use lint::lint;
-pub(crate) use netsplit_scenario::internal::backlog;
+#[cfg(test)]
 use netsplit_scenario::runner::record;
-pub use netsplit_scenario::runner::{
-    Run, catalogue, evaluate_recording, objective, plan, run, run_sampled, simulation, summarise,
-    summarise_plan,
-};
+#[cfg(test)]
+use netsplit_scenario::runner::{Run, evaluate_recording, plan, run};
 pub use probability::Probability;
 pub use request_goal::RequestGoal;
 pub(crate) use traced_rerun::traced_rerun;

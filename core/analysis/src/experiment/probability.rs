@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use netsplit_scenario::internal::binomial_test_rejects;
+use netsplit_scenario::evaluation::confidence::binomial_test_rejects;
 
 /// The error probability (alpha) of a confidence interval.
 const ALPHA: f64 = 0.05;

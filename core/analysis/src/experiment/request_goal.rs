@@ -52,15 +52,16 @@ impl RequestGoal {
 #[cfg(test)]
 mod tests {
     use netsplit_engine::vocabulary::Outcome;
-    use netsplit_model::presets;
+    use netsplit_labs::presets;
 
     use super::*;
     use crate::experiment;
+    use netsplit_scenario::runner;
 
     #[test]
     fn a_request_that_is_declined_has_not_failed() {
         let lab = presets::all().iter().find(|lab| lab.id == "double-spend");
-        let run = experiment::run(&lab.unwrap().document(), 1).unwrap();
+        let run = runner::run(&lab.unwrap().document(), 1).unwrap();
         let mut requests = run.recording.operations.iter();
         let declined_index =
             requests.position(|request| request.outcome == Some(Outcome::Declined));

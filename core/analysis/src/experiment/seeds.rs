@@ -10,15 +10,15 @@ use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_scenario::editing::change;
 use netsplit_scenario::evaluation;
-use netsplit_scenario::internal::{Caveats, inherit_lab};
-use netsplit_scenario::runner::{objective_of, record};
+use netsplit_scenario::evaluation::warnings::Caveats;
+use netsplit_scenario::runner::{objective_of, plan, record};
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::built_in::inherit_lab;
 use serde::{Deserialize, Serialize};
 
-use super::backlog::{self, Backlog};
-use super::plan;
 use super::violated::bounded_metric;
 use crate::distinct::distinct;
+use netsplit_scenario::evaluation::backlog::{self, Backlog};
 
 /// A validated, compiled scenario that can run on many seeds. A run returns only its metrics and check outcomes.
 #[derive(Clone, Debug)]
@@ -409,7 +409,7 @@ pub fn compare(a: &[RunResults], b: &[RunResults]) -> Vec<PairedComparison> {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_model::presets;
+    use netsplit_labs::presets;
 
     use super::*;
 

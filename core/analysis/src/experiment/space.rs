@@ -1,9 +1,9 @@
 //! Parameter spaces: the values of `--over NAME=VALUES`, and their Cartesian product.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::params::{Issue, Issues};
-use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::part_slider::PartSlider;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of values in a range.
@@ -145,7 +145,6 @@ fn parse_quantity(text: &str) -> (Option<f64>, &str) {
 }
 
 /// The settings of one design in one line: `replicas=4, attempts=2`.
-#[doc(hidden)]
 pub fn label(settings: &[(String, String)]) -> String {
     let settings = settings.iter();
     let settings = settings.map(|(name, value)| format!("{name}={value}"));

@@ -6,8 +6,8 @@
 use std::cell::OnceCell;
 use std::sync::Arc;
 
+use netsplit_base::collections::SortedMap;
 use netsplit_base::frame::Frame;
-use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issues;
 use netsplit_base::random::Seed;
 use netsplit_base::summary::Summary;
@@ -17,11 +17,13 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_replay::figures::Figure;
-use netsplit_replay::internal::{Query, figure_for};
+use netsplit_replay::figures::cursor::Query;
 use netsplit_replay::replay::{Replay, narration};
-use netsplit_scenario::internal::{
-    ScenarioText, evaluate, is_incident_metric, is_lab, skip_fault_free_run,
-};
+use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::incident::is_incident_metric;
+use netsplit_scenario::runner::evaluate;
+use netsplit_scenario::scenario::built_in::is_lab;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
 
@@ -193,7 +195,7 @@ impl StoredRun {
             narration::add(summary, &recorded.plan, &recorded.recording);
         }
         let frame = recorded.replay().frame(view.at);
-        let figure = figure_for(recorded.replay(), &view.figure, view.at);
+        let figure = recorded.replay().figure_for(&view.figure, view.at);
         self.picture = Some(Picture { view, frame, figure });
     }
 
@@ -245,7 +247,7 @@ impl RunStore {
     /// The memory limit of all recordings.
     pub const MAX_RECORDING_BYTES: u64 = 96_000_000;
     /// The limit on the estimated size of all other results.
-    pub const MAX_RESULT_BYTES: u64 = 16_000_000;
+    pub(crate) const MAX_RESULT_BYTES: u64 = 16_000_000;
     const MAX_PROFILES: u64 = 4;
 
     /// A store whose summaries are not displayed, and so need no fault-free run for the cost of an incident.
@@ -258,7 +260,9 @@ impl RunStore {
     /// # Errors
     /// If the design is invalid.
     pub fn plan(&self, document: &Document, seed: u32) -> Result<PlannedRun, Issues> {
-        self.plan_with(RunKey::of(document, seed), &|| super::plan(document).map(Arc::new))
+        self.plan_with(RunKey::of(document, seed), &|| {
+            netsplit_scenario::runner::plan(document).map(Arc::new)
+        })
     }
 
     /// Like [`Self::plan`], with the planner of the key's design.
@@ -295,7 +299,7 @@ impl RunStore {
         let PlannedRun { key, plan } = self.plan(document, seed).ok()?;
         let recording = match self.find(&key).and_then(|run| run.recorded.as_ref()) {
             Some(recorded) => Arc::clone(&recorded.recording),
-            None => Arc::new(super::simulation(&plan, seed, None).run()),
+            None => Arc::new(netsplit_scenario::runner::simulation(&plan, seed, None).run()),
         };
         Some((plan, recording))
     }

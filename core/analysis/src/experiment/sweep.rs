@@ -10,8 +10,8 @@
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::{Comparison, Slo};
 
-use super::catalogue;
 use super::seeds::{Estimate, RunResults};
+use netsplit_scenario::runner::catalogue;
 
 /// An SLO's threshold on a metric.
 #[derive(Clone, PartialEq, Debug)]

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use netsplit_base::random::Seed;
-use netsplit_engine::internal::Lineage;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
+use netsplit_engine::simulation::lineage::Lineage;
 use netsplit_engine::simulation::{Progress, Simulation};
 
-use super::Run;
 use crate::views::{Explanation, LatencyBreakdown, RequestQuery, RequestSample, Viewer, Waterfall};
+use netsplit_scenario::runner::Run;
 
 /// A rerun of a simulation that traces selected requests to explain their latency. It can be advanced incrementally.
 pub struct TracedRerun {

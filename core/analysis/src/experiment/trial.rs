@@ -10,8 +10,9 @@ use netsplit_engine::simulation::Simulation;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
+use super::Inconclusive;
 use super::violated::evaluate_checks;
-use super::{Inconclusive, plan};
+use netsplit_scenario::runner::plan;
 
 /// A run that an [`Experiment`] requests, with the checks to evaluate.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -29,8 +30,8 @@ pub struct Trial {
 
 /// Serialises a document as its text and origin.
 pub(super) mod text {
-    use netsplit_scenario::internal::ScenarioText;
     use netsplit_scenario::scenario::Document;
+    use netsplit_scenario::scenario::scenario_text::ScenarioText;
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

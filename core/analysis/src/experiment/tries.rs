@@ -3,12 +3,12 @@
 use netsplit_base::params::{Issues, Path, join_names, shorten, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::{Plan, check_type};
+use netsplit_scenario::cause::Mechanism;
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::Lesson;
-use netsplit_scenario::internal::cause::Mechanism;
+use netsplit_scenario::scenario::lesson::Lesson;
 use netsplit_scenario::scenario::{Document, StepTarget, Try};
 
-use super::{catalogue, plan};
+use netsplit_scenario::runner::{catalogue, plan};
 
 /// Validates a lab's suggested experiments (`story.tries`): the settings of each must give a valid scenario, its time must
 /// be within the run, and its `shows` entries must exist.
@@ -17,7 +17,7 @@ use super::{catalogue, plan};
 /// All problems, with the path of the try.
 pub fn validate_tries(document: &Document) -> Result<(), Issues> {
     let mut issues = Issues::default();
-    netsplit_model::planner::check_story(document, &mut issues);
+    netsplit_labs::story::check_story(document, &mut issues);
     let (opening, opening_path) = (Lesson::of_opening(document), Path::root().child("opening"));
     check_cause(&opening, &opening_path, &mut issues);
     if !opening.beats.is_empty() {

@@ -1,15 +1,15 @@
 //! Evaluates selected objectives and verdicts on a run, without computing a whole summary.
 
-use netsplit_base::internal::names_verdict;
 use netsplit_base::params::{Issue, join_names};
+use netsplit_base::result_names::names_verdict;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo, check_type};
 use netsplit_engine::recording::Recording;
 use netsplit_scenario::evaluation;
-use netsplit_scenario::runner::objective_of;
+use netsplit_scenario::runner::{catalogue, objective_of};
 
-use super::{Inconclusive, RequestGoal, TrialResult, catalogue};
+use super::{Inconclusive, RequestGoal, TrialResult};
 
 /// The checks to evaluate: `requested` if given, or else every SLO and every applicable verdict.
 ///

@@ -24,7 +24,8 @@ pub struct FixTrial {
 }
 
 /// The results before and after a fix, one pair per seed.
-pub type PairedRuns = Vec<(RunResults, RunResults)>;
+#[cfg(test)]
+pub(crate) type PairedRuns = Vec<(RunResults, RunResults)>;
 
 /// The metrics that a fix improves or worsens, from simulating the scenario with and without the fix.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -44,7 +45,8 @@ pub struct Difference {
 ///
 /// # Errors
 /// If the scenario has changed since the advice was given.
-pub fn measure_fix(
+#[cfg(test)]
+pub(crate) fn measure_fix(
     document: &Document,
     advice: &Advice,
     run: impl Fn(&FixTrial) -> PairedRuns,

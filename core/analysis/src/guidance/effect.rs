@@ -7,8 +7,8 @@ use netsplit_base::summary::{CheckOutcome, Metric, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Plan, Slo};
 use netsplit_scenario::assumptions::is_cost;
+use netsplit_scenario::cause::{Family, Harm};
 use netsplit_scenario::evaluation;
-use netsplit_scenario::internal::cause::{Family, Harm};
 
 use super::simulator::Sample;
 use crate::distinct::distinct;

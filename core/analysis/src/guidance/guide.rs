@@ -184,7 +184,7 @@ impl Decision {
 pub(super) mod tests {
     use std::collections::BTreeSet;
 
-    use netsplit_model::presets;
+    use netsplit_labs::presets;
 
     use super::*;
 

@@ -7,10 +7,10 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
-use netsplit_scenario::internal::Caveats;
-use netsplit_scenario::internal::backlog::{self, Backlog};
-use netsplit_scenario::internal::impact::HarmList;
-use netsplit_scenario::internal::may_cost_more;
+use netsplit_scenario::evaluation::backlog::{self, Backlog};
+use netsplit_scenario::evaluation::harm_list::HarmList;
+use netsplit_scenario::evaluation::incident::may_cost_more;
+use netsplit_scenario::evaluation::warnings::Caveats;
 
 /// The reported quantiles, as (name, quantile, minimum number of requests).
 pub(super) const QUANTILES: [(&str, f64, u32); 3] =

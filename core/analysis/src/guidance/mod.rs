@@ -18,7 +18,11 @@ pub(crate) mod stress;
 pub use crate::diagnosis::failure::{Failure, diagnose};
 pub use assessment::{Assessment, Rating, assess, ranked};
 pub use design::design;
-pub use difference::{Difference, FixTrial, PairedRuns, affordable_seeds, measure_fix};
+#[cfg(test)]
+use difference::measure_fix;
+pub use difference::{Difference, FixTrial, affordable_seeds};
 pub use fix::{FixReport, fix};
 pub use simulator::{Job, Simulator};
+pub use stress::experiments::without_incidents;
+pub use stress::finding::finding_cause;
 pub use stress::{Finding, NotTested, StressReport, Weakness, stress_test};

@@ -196,7 +196,7 @@ pub const NEEDS: &[Need] = &[
 
 #[cfg(test)]
 mod tests {
-    use netsplit_model::presets;
+    use netsplit_labs::presets;
 
     use super::*;
 

@@ -8,16 +8,20 @@ use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
-use netsplit_scenario::internal::Caveats;
-use netsplit_scenario::internal::impact::HarmList;
-use netsplit_scenario::internal::settings::{Role, Setting};
-use netsplit_scenario::internal::{evaluate, is_unconfirmed_pass, skip_fault_free_run, value_at};
+use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::harm_list::HarmList;
+use netsplit_scenario::evaluation::warnings::Caveats;
 use netsplit_scenario::runner::record;
+use netsplit_scenario::runner::{evaluate, is_unconfirmed_pass};
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::settings::{Role, Setting};
+use netsplit_scenario::scenario::value_at;
 
 use super::measurements::Measurements;
+use crate::experiment;
+use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{PlannedRun, RunKey, RunStore};
-use crate::experiment::{self, seeds::RunResults};
+use netsplit_scenario::runner;
 
 /// Planning takes about as long as this many events, and one more for each byte of the scenario.
 const PLANNING_EVENTS: u64 = 1000;
@@ -158,7 +162,7 @@ impl<'a> Simulator<'a> {
     pub(crate) fn start_from(
         &mut self,
         document: &Document,
-        run: &experiment::Run,
+        run: &runner::Run,
         seed: u32,
     ) -> Sample {
         let measurements = Arc::new(Measurements::of(&run.plan, &run.recording, &run.summary));
@@ -223,7 +227,7 @@ impl<'a> Simulator<'a> {
             return Ok(PlannedRun { key, plan: Arc::clone(&run.plan) });
         }
         self.charge(planning_events(&key));
-        Ok(PlannedRun { key, plan: Arc::new(experiment::plan(&design)?) })
+        Ok(PlannedRun { key, plan: Arc::new(runner::plan(&design)?) })
     }
 
     /// Takes each run from the store, or else simulates it.
@@ -261,7 +265,7 @@ pub(crate) fn without_lesson(document: &Document) -> Document {
         remove(&mut design, key);
     }
     if document.value().get("controls").is_some()
-        && let Err(issues) = experiment::plan(&design)
+        && let Err(issues) = runner::plan(&design)
     {
         // A lab may have policies for the calls that only its controls add.
         for issue in issues
@@ -271,7 +275,7 @@ pub(crate) fn without_lesson(document: &Document) -> Document {
         {
             remove(&mut design, &issue.path);
         }
-        if experiment::plan(&design).is_err() {
+        if runner::plan(&design).is_err() {
             return document.clone();
         }
     }
@@ -301,7 +305,7 @@ pub(crate) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, CheckO
     let objectives = run.objectives.iter();
     let objectives = objectives.map(|slo| (slo.want.as_str(), slo.holds, slo.says.as_str()));
     let is_objective = |id: &str| {
-        run.objectives.iter().any(|slo| netsplit_base::internal::names_verdict(&slo.want, id))
+        run.objectives.iter().any(|slo| netsplit_base::result_names::names_verdict(&slo.want, id))
     };
     let verdicts = run.verdicts.iter().filter(move |verdict| !is_objective(&verdict.id));
     let verdicts =

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::{Field, Issue, Issues, Path, declare};
 use netsplit_engine::plan::RunLimits;
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::{Measure, Quantity, Row, Statistic, Tolerance};
-use crate::experiment;
+use netsplit_scenario::runner;
 
 declare! {
     /// A group of reference results and the scenarios that reproduce them.
@@ -132,7 +132,7 @@ impl Topic {
         limits: RunLimits,
     ) -> Result<Vec<f64>, Issues> {
         let document = self.document(reference, run)?.with_limits(limits);
-        let finished_run = experiment::run(&document, run)?;
+        let finished_run = runner::run(&document, run)?;
         if let Some(problem) = &finished_run.summary.truncated {
             return Err(reference.issue("scenario", problem).into());
         }

@@ -30,7 +30,7 @@ fn every_reference_can_be_run_and_opened_from_a_link() {
                 assert!(plan.is_ok(), "{name}: {}", plan.err().unwrap_or_default());
             }
             let link = topic.link(reference).unwrap();
-            let linked_document = netsplit_model::link::Link::follow(&link).unwrap().document;
+            let linked_document = netsplit_labs::link::Link::follow(&link).unwrap().document;
             assert_eq!(linked_document, topic.document(reference, 1).unwrap(), "{name}");
         }
     }

@@ -2,11 +2,12 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Observation, Recording, TraceEvent};
-use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Outcome, Status};
+use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Outcome};
 
 /// A run's events and messages. Events are ordered so that causes precede their effects, and messages are in send order.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -1,6 +1,6 @@
 //! Selects the operations of a history to draw.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_checker::history::workload::{End, Tree, WorkloadOperation};

@@ -1,7 +1,5 @@
 //! Assigns overlapping operations to separate timeline rows (lanes).
 
-pub use netsplit_base::internal::Lanes;
-
 /// Operations with their rows, in order of start time.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LaneAssignment {

@@ -21,8 +21,6 @@ pub use crate::diagnosis::cause::{
     LatencyBreakdown, LatencyComponent, RequestQuery, RequestSample, Waterfall, WaterfallSpan,
 };
 pub use excerpt::{DependencyEdge, Excerpt, excerpt};
-pub use netsplit_base::internal::csv_cell;
-pub use netsplit_replay::figures::request::LatencyCategory;
 pub use operations::{Bar, Lane, Operations, OperationsQuery, Source};
 pub use space_time::{
     CausalRelation, CausalSelection, DeliveryStatus, MessageArrow, ProcessEvent, SpaceTime,
@@ -30,14 +28,12 @@ pub use space_time::{
 };
 pub use time_range::TimeRange;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
 use causal_trace::CausalTrace;
 use lanes::LaneAssignment;
-#[doc(hidden)]
-pub use lanes::Lanes;
 
 /// Builds the views of one run for any time range. Data that the views share is computed once, on first use.
 #[derive(Debug)]

@@ -9,9 +9,10 @@ use netsplit_engine::recording::{ClientRequest, StoreCall};
 use netsplit_engine::vocabulary::{Outcome, Verb};
 use serde::{Deserialize, Serialize};
 
-use super::lanes::{LaneAssignment, Lanes, Row};
+use super::lanes::{LaneAssignment, Row};
 use super::time_range::{self, ResolvedRange};
 use super::{TimeRange, Viewer};
+use netsplit_base::lanes::Lanes;
 
 /// A query for an operation timeline.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

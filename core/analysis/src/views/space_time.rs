@@ -1,10 +1,11 @@
 //! Builds space-time diagrams.
 
 use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::message_name;
-use netsplit_engine::vocabulary::{NO_REQUEST, Status, Verb};
+use netsplit_engine::plan::message_names::message_name;
+use netsplit_engine::vocabulary::{NO_REQUEST, Verb};
 use serde::{Deserialize, Serialize};
 
 use super::causal_trace::{CausalTrace, DeliveryOutcome, Event, EventKind, Message};

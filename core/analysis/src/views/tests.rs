@@ -9,7 +9,7 @@ use netsplit_scenario::scenario::Document;
 
 use super::causal_trace::{CausalTrace, DeliveryOutcome, EventKind};
 use super::*;
-use crate::experiment;
+use netsplit_scenario::runner;
 
 /// Runs closed-loop and open-loop clients against a service and a replicated store, with packet loss, repeated attempts and faults.
 fn run(seed: u32) -> Run {
@@ -33,7 +33,7 @@ fn run(seed: u32) -> Run {
             { "fault": "cut", "at": "260ms", "lasts": "200ms", "from": ["db/1"], "to": ["db/2", "db/3"] }
         ]
     });
-    experiment::run(&Document::from_value(value).unwrap(), seed).unwrap()
+    runner::run(&Document::from_value(value).unwrap(), seed).unwrap()
 }
 
 fn viewer(run: &Run) -> Viewer {

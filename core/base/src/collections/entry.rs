@@ -67,7 +67,7 @@ impl<'a, K, V> OccupiedEntry<'a, K, V> {
         &mut self.map.chunk_mut(self.at.chunk)[self.at.index].1
     }
 
-    pub fn into_mut(self) -> &'a mut V {
+    pub(crate) fn into_mut(self) -> &'a mut V {
         &mut self.map.chunk_mut(self.at.chunk)[self.at.index].1
     }
 

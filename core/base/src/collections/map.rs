@@ -95,7 +95,7 @@ impl<K, V> SortedMap<K, V> {
         (!self.is_empty()).then_some(OccupiedEntry { map: self, at: FIRST_POSITION })
     }
 
-    pub fn last_entry(&mut self) -> Option<OccupiedEntry<'_, K, V>> {
+    pub(crate) fn last_entry(&mut self) -> Option<OccupiedEntry<'_, K, V>> {
         let mut at = self.end_position();
         at.index = at.index.checked_sub(1)?;
         Some(OccupiedEntry { map: self, at })

@@ -97,16 +97,6 @@ impl<T: Ord> SortedSet<T> {
     pub fn difference<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> + Clone {
         self.iter().filter(|item| !other.contains(item))
     }
-
-    pub fn intersection<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> + Clone {
-        let (smaller_set, larger_set) =
-            if self.len() <= other.len() { (self, other) } else { (other, self) };
-        smaller_set.iter().filter(|item| larger_set.contains(item))
-    }
-
-    pub fn is_disjoint(&self, other: &Self) -> bool {
-        self.intersection(other).next().is_none()
-    }
 }
 
 impl<T> Clone for Iter<'_, T> {

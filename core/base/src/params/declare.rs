@@ -4,7 +4,6 @@
 ///
 /// A field without a default is required; `@fixed` marks a field that may not change in the middle of a run. `without KEYS` names the
 /// [`ExcludedKeys`](crate::params::ExcludedKeys) of a field whose type has more keys than apply here.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! declare {
     ($(#[doc = $about:literal])+ $vis:vis struct $name:ident { $($fields:tt)* }) => {
@@ -18,7 +17,7 @@ macro_rules! declare {
                 path: &$crate::params::Path,
                 issues: &mut $crate::params::Issues,
             ) -> Option<Self> {
-                let mut object = $crate::internal::open_declared(value, Self::DECLARED, path, issues)?;
+                let mut object = $crate::params::example::open_declared(value, Self::DECLARED, path, issues)?;
                 let read = Self::read_fields(&mut object, issues);
                 object.close(issues);
                 read
@@ -64,8 +63,8 @@ macro_rules! declare {
 
         impl $name {
             /// Declarations of the fields, in their order.
-            const DECLARED: &'static [$crate::params::Declaration] = &[$(
-                $crate::params::Declaration {
+            const DECLARED: &'static [$crate::params::declared::Declaration] = &[$(
+                $crate::params::declared::Declaration {
                     identifier: stringify!($field),
                     kind: <$type as $crate::params::Field>::KIND,
                     help: concat!($($help),+),
@@ -86,7 +85,7 @@ macro_rules! declare {
             }
 
             /// Values of the fields, in the order of their declarations.
-            fn held(&self) -> Vec<&dyn $crate::params::ErasedField> {
+            fn held(&self) -> Vec<&dyn $crate::params::declared::ErasedField> {
                 vec![$( &self.$field ),*]
             }
 
@@ -130,7 +129,6 @@ macro_rules! declare {
 }
 
 /// Declares a fieldless enum that is parsed from one of a fixed set of strings, each with help text.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! choices {
     (
@@ -186,7 +184,6 @@ macro_rules! choices {
 }
 
 /// Declares an internally tagged enum of parameter structs, written as `{"kind": "service", ...}`.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! tagged {
     (
@@ -219,7 +216,7 @@ macro_rules! tagged {
                 path: &$crate::params::Path,
                 issues: &mut $crate::params::Issues,
             ) -> Option<Self> {
-                let mut object = $crate::internal::open_tagged(value, $tag, Self::WORDS, path, issues)?;
+                let mut object = $crate::params::example::open_tagged(value, $tag, Self::WORDS, path, issues)?;
                 let word = Self::read_tag(&mut object, issues)?;
                 let read = Self::read_variant(word, &mut object, issues);
                 object.close(issues);
@@ -290,7 +287,7 @@ macro_rules! tagged {
             }
 
             /// The variant's parameter struct, type-erased.
-            fn held(&self) -> &dyn $crate::params::ErasedField {
+            fn held(&self) -> &dyn $crate::params::declared::ErasedField {
                 match self { $( Self::$variant(inner) => inner, )+ }
             }
 
@@ -318,7 +315,6 @@ macro_rules! tagged {
 /// Implements [`Field`](crate::params::Field) for an externally tagged enum, written as `{"call": "db"}`.
 ///
 /// A variant in brackets is untagged: one of its fields and an optional guard identify it. Items after the variants are added to the `impl`.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! one_entry {
     (

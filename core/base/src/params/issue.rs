@@ -59,7 +59,6 @@ impl Issues {
     }
 
     /// The remaining capacity: how many more errors [`add`](Self::add) records before it reaches the limit of 20.
-    #[doc(hidden)]
     pub fn room(&self) -> usize {
         MAX_ISSUES.saturating_sub(self.0.len())
     }
@@ -123,7 +122,6 @@ impl std::error::Error for Issue {}
 impl std::error::Error for Issues {}
 
 /// Joins names with commas for a message. Names after the first 20 are summarised as "and 5 more".
-#[doc(hidden)]
 pub fn join_names<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
     const MAX_LISTED: usize = 20;
     let mut names: Vec<_> = names.into_iter().map(shorten).collect();
@@ -166,8 +164,10 @@ pub fn shorten(text: &str) -> String {
         sanitised_text
     }
 }
-/// Looks up `input` among the `(name, value)` pairs in `allowed`. The error message lists the allowed names.
-#[doc(hidden)]
+/// Looks up `input` among the `(name, value)` pairs in `allowed`.
+///
+/// # Errors
+/// If `input` is none of the names. The message lists them.
 pub fn choose<T: Copy>(input: &str, allowed: &[(&str, T)]) -> Result<T, String> {
     let names: Vec<&str> = allowed.iter().map(|(name, _)| *name).collect();
     let matching_entry = allowed.iter().find(|(name, _)| *name == input);

@@ -9,9 +9,8 @@
 
 mod count_or_percent;
 mod declare;
-#[doc(hidden)]
 pub mod declared;
-pub(crate) mod example;
+pub mod example;
 mod excluded;
 mod field;
 mod issue;
@@ -19,27 +18,20 @@ pub(crate) mod suggestion;
 mod terms;
 mod unit;
 
-#[doc(hidden)]
 pub use crate::{choices, declare, one_entry, tagged};
 pub use count_or_percent::CountOrPercent;
-#[doc(hidden)]
-pub use declared::{Declaration, ErasedField};
+use declared::Declaration;
 pub use excluded::ExcludedKeys;
 pub use field::Field;
-#[doc(hidden)]
 pub use field::{
     Object, SCHEMA, expected, expected_entry, expected_word, is_item_name, is_name, item_name,
     only_entry, place,
 };
-#[doc(hidden)]
 pub use issue::choose;
 pub use issue::{Issue, Issues, Path, capitalize, shorten};
-#[doc(hidden)]
 pub use issue::{counted, join_names};
-#[doc(hidden)]
-pub use suggestion::{nearest, unknown, unknown_key};
+pub use suggestion::{MAX_LISTED_NAMES, NameSource, nearest, nearest_key, unknown, unknown_key};
 pub use terms::{OPTION_TERMS, STANDARD_TERMS};
-#[doc(hidden)]
 pub use terms::{is_same_term, option_of};
 pub use unit::{Bytes, Money, Rate, Ratio};
 
@@ -49,7 +41,6 @@ use serde::{Deserialize, Serialize};
 ///
 /// # Errors
 /// Returns every validation error, each with its path.
-#[doc(hidden)]
 pub fn read<T: Field>(value: &serde_json::Value) -> Result<T, Issues> {
     let mut issues = Issues::default();
     let parsed_value = T::read(value, &Path::root(), &mut issues);

@@ -45,7 +45,6 @@ static CENTRES: [TableEntry; 1 << CELL_BITS] = build_lookup_table();
 
 /// The natural logarithm of a positive number that is neither subnormal nor infinite, within two units in the last place.
 #[inline(always)]
-#[doc(hidden)]
 pub fn ln(x: f64) -> f64 {
     // After this subtraction, the bits hold the exponent, the cell index and the offset within the cell, from high to low.
     let relative_bits = x.to_bits().wrapping_sub(LOWEST_CENTRE - HALF_CELL_WIDTH);

@@ -21,9 +21,7 @@ mod threefry;
 mod zipf;
 
 pub use distribution::{Distribution, Sampler};
-#[doc(hidden)]
 pub use logarithm::ln;
-#[doc(hidden)]
 pub use normal::quantile as normal_quantile;
 pub use zipf::Zipf;
 
@@ -166,7 +164,6 @@ impl RandomKey {
 }
 
 /// The finaliser of `SplitMix64` (Steele, Lea and Flood 2014, figure 9): a bijection that mixes well.
-#[doc(hidden)]
 pub const fn mix64(word: u64) -> u64 {
     let word = word.wrapping_add(0x9e37_79b9_7f4a_7c15);
     let word = (word ^ (word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);

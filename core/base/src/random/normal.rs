@@ -79,7 +79,6 @@ const FAR_TAIL_COEFFICIENTS: [[f64; 8]; 2] = [
 ];
 
 /// Quantile of the standard normal at `p`, for `p` strictly inside (0, 1).
-#[doc(hidden)]
 pub fn quantile(p: f64) -> f64 {
     let centre_offset = p - 0.5;
     if centre_offset.abs() <= 0.425 {

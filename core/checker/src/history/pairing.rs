@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::sort;
 

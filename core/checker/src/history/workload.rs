@@ -10,7 +10,7 @@
 
 use std::fmt;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::{Issue, shorten};
 
 use super::error::error_at_line;

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 /// An incrementally compacted copy of an append-only log. It keeps only the records that recovery still needs: one record `R` per key `K`.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Checkpoint<K, R> {
     records: BTreeMap<K, R>,
     /// The number of log records that the checkpoint covers.
@@ -21,7 +20,6 @@ impl<K, R: Copy> Checkpoint<K, R> {
     /// Returns a compacted form of `log` that recovers the same state.
     ///
     /// `apply` is called with each record appended since the last call, and updates the map of retained records.
-    #[doc(hidden)]
     pub fn compact(&mut self, log: &[R], apply: impl Fn(&mut BTreeMap<K, R>, R)) -> Vec<R> {
         for record in &log[self.covered_len..] {
             apply(&mut self.records, *record);

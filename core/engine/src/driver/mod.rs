@@ -16,11 +16,10 @@
 mod backlog;
 mod checkpoint;
 mod embedded;
-pub(crate) mod operation_keys;
+pub mod operation_keys;
 pub mod raft;
 pub(crate) mod relay;
 mod replica;
-#[doc(hidden)]
 pub mod replicated_log;
 mod settings;
 mod timers;
@@ -29,10 +28,9 @@ mod transaction_messages;
 use slotmap::new_key_type;
 
 pub use backlog::{Incoming, Job};
-#[doc(hidden)]
 pub use checkpoint::Checkpoint;
-#[doc(hidden)]
 pub use embedded::{EmbeddedStore, StoreReply};
+pub use relay::group::RelayGroup;
 pub use relay::{Outgoing, Relay};
 pub use replica::{Effect, Protocol, Replica};
 pub use settings::{ConsistencyLevel, Leadership, MachineSettings};
@@ -127,7 +125,6 @@ pub trait Driver {
 
     /// True while the process has a role in its replica group that it must hand over before a planned shutdown, such as leadership.
     /// [`Driver::deregister`] is then called repeatedly. `None` if the driver has no handover, so that a rollout stops it at once.
-    #[doc(hidden)]
     fn must_hand_over(&self) -> Option<bool> {
         None
     }
@@ -196,7 +193,6 @@ pub trait Driver {
 
     /// For a call that delivers or publishes one event of a batch, returns `(has_previous, has_next)`: whether the batch has an event before
     /// and after it.
-    #[doc(hidden)]
     fn batch_neighbours(&self, _route: u16, _key: u32, _value: u32) -> (bool, bool) {
         (false, false)
     }
@@ -230,19 +226,16 @@ pub trait Driver {
 
     /// The events that this process stores, as `(route index, event number)` pairs. A broker returns its undelivered events; a
     /// projection (read model) returns those that it has applied.
-    #[doc(hidden)]
     fn stored_events(&self) -> Vec<(u16, u32)> {
         Vec::new()
     }
 
     /// The commits in the newest primary's log, as `(key, value, commit number)`. Only a replicated database that has failed over returns them.
-    #[doc(hidden)]
     fn stored_commits(&self) -> Option<Vec<(u32, u32, u32)>> {
         None
     }
 
     /// The number of events that the subscriber on a route (caller-to-callee edge) has yet to process. Only a broker returns a value.
-    #[doc(hidden)]
     fn consumer_lag(&self, _route: u16) -> Option<u64> {
         None
     }

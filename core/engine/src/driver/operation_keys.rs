@@ -3,7 +3,7 @@
 //! By default, a driver's messages, syncs, jobs and calls draw by their sequence numbers, which shift whenever two operations change places.
 //! Whatever serves one operation draws by a key that derives from that operation's request instead.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{Entity, RandomKey};
 
 use super::Runtime;

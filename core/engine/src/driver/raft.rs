@@ -6,7 +6,7 @@ use netsplit_machines::consensus::raft::{MessageKind as Kind, RaftMessage, Role,
 use crate::vocabulary::{MessageKind, ReplicaRole};
 
 /// Raft's timers, indexed by timer number.
-pub const TIMERS: [Timer; 3] = [Timer::Election, Timer::Heartbeat, Timer::Quorum];
+pub(crate) const TIMERS: [Timer; 3] = [Timer::Election, Timer::Heartbeat, Timer::Quorum];
 
 /// The kind under which a leadership transfer is recorded. No other message between replicas has it. A kind of its own would
 /// change digests, and links store the id `act`.

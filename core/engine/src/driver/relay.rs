@@ -2,7 +2,7 @@
 
 pub(crate) mod group;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::events::{Outbox, OutboxInput, OutboxOutput};
@@ -103,7 +103,7 @@ impl Relay {
     }
 
     /// True if `request` is the latest attempt to publish an event of the outbox.
-    pub fn is_publishing(&self, request: &Request) -> bool {
+    pub(crate) fn is_publishing(&self, request: &Request) -> bool {
         self.in_flight_event_id(request).is_some()
     }
 
@@ -129,7 +129,6 @@ impl Relay {
 
     /// Handles the result of the publish attempt `request`, unless it is from before a crash. Returns the id of the event to mark as
     /// published, if any. `poll` is the polling interval.
-    #[doc(hidden)]
     pub fn attempt_ended(
         &mut self,
         request: &Request,
@@ -149,13 +148,11 @@ impl Relay {
     }
 
     /// The id of the oldest event that the broker has not acknowledged.
-    #[doc(hidden)]
     pub fn oldest(&self) -> Option<u32> {
         self.events.keys().next().copied()
     }
 
     /// See [`Driver::batch_neighbours`](super::Driver::batch_neighbours).
-    #[doc(hidden)]
     pub fn batch_neighbours(&self, key: u32) -> (bool, bool) {
         let lane = self.lanes.get(&lane_of(key));
         lane.map_or((false, false), |lane| (lane.has_previous, lane.remaining_in_batch > 0))

@@ -50,15 +50,12 @@ pub trait Protocol: Sized {
     fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime);
 
     /// Forgets what it has cached about the disk, which has been replaced with an empty one.
-    #[doc(hidden)]
     fn lose_disk(&mut self) {}
 
     /// Handles a crash that has lost records after they were reported as durable. It gets the surviving records, and [`Self::stop`] follows.
-    #[doc(hidden)]
     fn lose_records(&mut self, _: &[Self::Record], _: &mut dyn Runtime) {}
 
     /// False for a failover monitor, whose records survive a crash whatever the store's durability.
-    #[doc(hidden)]
     fn stores_data(&self) -> bool {
         true
     }
@@ -101,7 +98,6 @@ pub trait Protocol: Sized {
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input>;
 
     /// If this input starts an election, the output that waits for the next election timeout instead.
-    #[doc(hidden)]
     fn postpone_election(&self, _: &Self::Input) -> Option<Effect<Self>> {
         None
     }
@@ -113,19 +109,16 @@ pub trait Protocol: Sized {
     fn kind(message: &Self::Message) -> MessageKind;
 
     /// The round trip of a message that serves one operation; `None` for heartbeats, elections and batches.
-    #[doc(hidden)]
     fn round_trip(_: &Self::Message) -> Option<RoundTrip> {
         None
     }
 
     /// True if the operation with this number may still start round trips.
-    #[doc(hidden)]
     fn is_in_flight(&self, _operation: u64) -> bool {
         false
     }
 
     /// Supplies the random key of the request that the next input carries.
-    #[doc(hidden)]
     fn set_request_key(&mut self, _: RandomKey) {}
 
     /// Converts a reply to the caller's outcome and value. The value is 0 if there is none.
@@ -146,13 +139,11 @@ pub trait Protocol: Sized {
     fn leads(&self) -> Option<u64>;
 
     /// See [`Driver::must_hand_over`].
-    #[doc(hidden)]
     fn must_hand_over(&self) -> Option<bool> {
         None
     }
 
     /// Starts or retries the handover before a planned shutdown, and appends the outputs.
-    #[doc(hidden)]
     fn hand_over(&mut self, _: &mut Vec<Effect<Self>>) {}
 
     /// Applies new settings during a run.
@@ -180,7 +171,7 @@ pub trait Protocol: Sized {
 ///
 /// It sends messages, runs timers, and holds back the outputs that follow a `Persist` until the disk has synced.
 pub struct Replica<P: Protocol> {
-    #[doc(hidden)]
+    /// The protocol's state machine.
     pub protocol: P,
     /// The replica's disk. It also holds the outputs that are waiting for earlier records to become durable.
     pub(crate) disk: Disk<P::Record, Vec<Effect<P>>>,
@@ -225,7 +216,6 @@ impl<P: Protocol> Replica<P> {
     }
 
     /// Handles an input, then any messages that the replica sends to itself.
-    #[doc(hidden)]
     pub fn step(&mut self, input: P::Input, run: &mut dyn Runtime) {
         let now = if P::USES_MONOTONIC_CLOCK { run.monotonic_now() } else { run.local_now() };
         let mut next_input = Some(input);

@@ -37,6 +37,7 @@ pub const MESSAGES: &[MessageKind] = &[
 
 /// A replica's log of commands `C`, and the effects `W` that wait until an entry is committed.
 pub struct ReplicatedLog<C: Clone + 'static, W> {
+    /// The Raft replica that holds the log.
     pub replica: Replica<Member<C>>,
     /// The pending effects, each with the log index that must be committed before the effect is released.
     awaiting_commit: VecDeque<(Index, W)>,
@@ -45,7 +46,6 @@ pub struct ReplicatedLog<C: Clone + 'static, W> {
 }
 
 /// A read position in a replicated log: the last committed entry that has been returned.
-#[doc(hidden)]
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Cursor {
     pub(crate) index: Index,
@@ -63,6 +63,7 @@ pub enum LeadershipChange<C> {
 }
 
 impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
+    /// The empty log of replica `number`.
     pub fn new(number: u32, replicas: u32) -> Self {
         Self {
             replica: Replica::new(number, Member::new(number, replicas)),
@@ -85,6 +86,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         self.leader_term.is_some()
     }
 
+    /// Drops the volatile state and the pending effects.
     pub fn crash(&mut self, run: &mut dyn Runtime) {
         self.replica.crash(run);
         self.awaiting_commit.clear();
@@ -202,7 +204,6 @@ impl<C: Clone + 'static> Member<C> {
 }
 
 /// The range from which each replica draws its election timeout.
-#[doc(hidden)]
 pub const ELECTION_TIMEOUT: std::ops::Range<Span> = Span::from_millis(300)..Span::from_millis(600);
 
 fn initial_raft<C: Clone + 'static>(

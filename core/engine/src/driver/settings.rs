@@ -89,13 +89,11 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
     /// The columns that a database transaction writes, as `(column index, delta)` pairs sorted by column.
     ///
     /// The delta is the amount by which the transaction changes the column, when run on a row that still has its initial values.
-    #[doc(hidden)]
     fn column_changes(&self, _transaction: u32) -> Vec<(u32, i64)> {
         Vec::new()
     }
 
     /// True if the node rejects transactions with an outdated fencing token.
-    #[doc(hidden)]
     fn fences(&self) -> bool {
         false
     }

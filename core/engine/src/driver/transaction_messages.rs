@@ -44,7 +44,7 @@ impl TransactionMessages {
     /// Counts one attempt to send a step's command: its action if `forward` is true, otherwise its compensation.
     ///
     /// Returns the attempt number, which restarts at 1 when `step` or `forward` changes.
-    pub fn count_order(&mut self, step: u32, forward: bool) -> u16 {
+    pub(crate) fn count_order(&mut self, step: u32, forward: bool) -> u16 {
         let is_retry = self.last_command.replace((step, forward)) == Some((step, forward));
         self.attempt = if is_retry { self.attempt.saturating_add(1) } else { 1 };
         self.attempt

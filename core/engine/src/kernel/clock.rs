@@ -4,7 +4,7 @@ use netsplit_base::time::Instant;
 
 /// A host's clock, with an offset and a drift rate relative to simulation time.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Clock {
+pub(crate) struct Clock {
     adjusted_at: Instant,
     reading_at_adjustment: Instant,
     rate: f64,
@@ -23,14 +23,14 @@ impl Clock {
     }
 
     /// The local time at simulation time `now`.
-    pub fn shows(&self, now: Instant) -> Instant {
+    pub(crate) fn shows(&self, now: Instant) -> Instant {
         let elapsed = now - self.adjusted_at;
         self.reading_at_adjustment
             + if self.rate == 1.0 { elapsed } else { elapsed.scaled(self.rate) }
     }
 
     /// Steps the clock by `jump` nanoseconds and sets its `rate` (1 means no drift). The local time never goes below zero.
-    pub fn adjust(&mut self, now: Instant, jump: i64, rate: f64) {
+    pub(crate) fn adjust(&mut self, now: Instant, jump: i64, rate: f64) {
         let local_time = Instant(self.shows(now).0.saturating_add_signed(jump));
         *self = Self { adjusted_at: now, reading_at_adjustment: local_time, rate };
     }

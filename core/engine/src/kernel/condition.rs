@@ -45,7 +45,7 @@ impl Effect {
     }
 
     /// True if the effect changes anything; false for a no-op, such as a slowdown by a factor of 1.
-    pub fn has_magnitude(self) -> bool {
+    pub(crate) fn has_magnitude(self) -> bool {
         match self {
             Self::Crash | Self::HostDown | Self::Pause | Self::Flush | Self::Cut => true,
             Self::Slow(factor) => factor != 1.0,
@@ -102,7 +102,7 @@ pub struct Conditions {
 /// A condition is recomputed from all effects on its process or link whenever one starts or ends, so overlapping faults cannot undo each
 /// other. The cost of a fault depends only on its targets.
 #[derive(Clone, PartialEq, Debug)]
-pub struct ActiveEffects {
+pub(crate) struct ActiveEffects {
     processes: Vec<Effects>,
     links: Vec<Effects>,
 }
@@ -137,7 +137,7 @@ impl ProcessCondition {
     }
 
     /// Converts a duration on the local clock to simulation time.
-    pub fn true_span(&self, local: Span) -> Span {
+    pub(crate) fn true_span(&self, local: Span) -> Span {
         if self.clock_rate == 1.0 {
             local
         } else {
@@ -175,7 +175,7 @@ impl ActiveEffects {
     }
 
     /// Creates an empty set of effects for the given numbers of processes and links.
-    pub fn none(processes: usize, links: usize) -> Self {
+    pub(crate) fn none(processes: usize, links: usize) -> Self {
         Self {
             processes: vec![Effects::default(); processes],
             links: vec![Effects::default(); links],
@@ -183,7 +183,7 @@ impl ActiveEffects {
     }
 
     /// Adds the effect of a fault that begins.
-    pub fn begin(&mut self, fault: u32, effect: Effect, processes: &[u32], links: &[u32]) {
+    pub(crate) fn begin(&mut self, fault: u32, effect: Effect, processes: &[u32], links: &[u32]) {
         for process in processes {
             self.processes[*process as usize].begin(fault, effect);
         }
@@ -193,7 +193,7 @@ impl ActiveEffects {
     }
 
     /// Removes the effect of a fault that ends.
-    pub fn end(&mut self, fault: u32, processes: &[u32], links: &[u32]) {
+    pub(crate) fn end(&mut self, fault: u32, processes: &[u32], links: &[u32]) {
         for process in processes {
             self.processes[*process as usize].end(fault);
         }
@@ -203,7 +203,7 @@ impl ActiveEffects {
     }
 
     /// The combined effect of the active faults on a process.
-    pub fn process(&self, process: u32) -> ProcessCondition {
+    pub(crate) fn process(&self, process: u32) -> ProcessCondition {
         let mut condition = ProcessCondition::default();
         for (_, effect) in &self.processes[process as usize].0 {
             condition.add(*effect);
@@ -212,7 +212,7 @@ impl ActiveEffects {
     }
 
     /// The combined effect of the active faults on a link.
-    pub fn link(&self, link: u32) -> LinkCondition {
+    pub(crate) fn link(&self, link: u32) -> LinkCondition {
         let mut condition = LinkCondition::default();
         for (_, effect) in &self.links[link as usize].0 {
             condition.add(*effect);

@@ -11,10 +11,12 @@ mod queue;
 mod streams;
 mod wheel;
 
-pub use clock::Clock;
-pub use condition::{ActiveEffects, Conditions, Effect, LinkCondition, ProcessCondition};
+pub(crate) use clock::Clock;
+pub(crate) use condition::ActiveEffects;
+pub use condition::{Conditions, Effect, LinkCondition, ProcessCondition};
 pub use disk::Disk;
-pub use network::{LinkProfile, MessageRng, Network, Transit};
+pub use network::LinkProfile;
+pub(crate) use network::{MessageRng, Network, Transit};
 pub(crate) use network::{RETRANSMISSION_LIMIT, transmission_offsets};
 pub(crate) use queue::Sequence;
 pub use queue::{Class, Queue};

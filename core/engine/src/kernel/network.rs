@@ -1,6 +1,6 @@
 //! The network link model, which decides whether and when a message arrives.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{DrawKey, Entity, Purpose, RandomKey, Rng, Sampler};
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, SECOND, Span};
@@ -32,7 +32,7 @@ pub struct LinkProfile {
 
 /// The result of sending a message on a link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Transit {
+pub(crate) enum Transit {
     /// The message is delivered. The fields are its arrival time and the arrival time of its duplicate, if any.
     Arrives(Instant, Option<Instant>),
     /// The message is lost and not retransmitted.
@@ -43,7 +43,7 @@ pub enum Transit {
 
 /// The inputs that determine a message's random draws.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct MessageRng {
+pub(crate) struct MessageRng {
     /// The random number generator.
     pub luck: Rng,
     /// The hashed name of the message's route (caller-to-callee edge).
@@ -76,7 +76,7 @@ const MAX_TRANSMISSIONS: u32 = 48;
 /// Each message has a dedicated connection, so it shares only the bandwidth with other messages of its link. During a partition, a stream
 /// keeps its messages and retransmits until the link heals or the stream gives up. The timeout doubles as in TCP (RFC 6298, section 5.5).
 #[derive(Clone, Debug)]
-pub struct Network<M> {
+pub(crate) struct Network<M> {
     links: Vec<LinkState>,
     /// Sending process of each link.
     senders: Vec<u32>,
@@ -107,7 +107,7 @@ struct HeldMessage<M> {
 
 impl MessageRng {
     /// The message's random number for `purpose`. Each `try_number` gives an independent number, as for a retransmission.
-    pub fn draw(self, purpose: Purpose, try_number: u32) -> netsplit_base::random::Draw {
+    pub(crate) fn draw(self, purpose: Purpose, try_number: u32) -> netsplit_base::random::Draw {
         let draw_index = (try_number << 1) as u16 | u16::from(self.answer);
         self.luck.draw(self.entity, purpose, DrawKey::leg(self.fortune, self.attempt, draw_index))
     }
@@ -115,7 +115,7 @@ impl MessageRng {
 
 impl<M> Network<M> {
     /// Creates a network of idle links. `senders` holds the index of each link's sending process.
-    pub fn new(senders: Vec<u32>) -> Self {
+    pub(crate) fn new(senders: Vec<u32>) -> Self {
         Self {
             links: vec![LinkState::default(); senders.len()],
             senders,
@@ -129,7 +129,7 @@ impl<M> Network<M> {
     ///
     /// Retransmissions are predicted from `condition`. A simulation, whose faults can change meanwhile, sends only datagrams this way.
     #[inline]
-    pub fn send(
+    pub(crate) fn send(
         &mut self,
         now: Instant,
         link: u32,
@@ -195,7 +195,7 @@ impl<M> Network<M> {
     }
 
     /// Buffers a stream message on a partitioned link until the partition heals.
-    pub fn hold(&mut self, link: u32, sent: Instant, message: M) {
+    pub(crate) fn hold(&mut self, link: u32, sent: Instant, message: M) {
         let held_message = HeldMessage { sequence: self.total_held, sent_at: sent, message };
         let held_key = (self.senders[link as usize], link);
         self.held.entry(held_key).or_default().push(held_message);
@@ -207,7 +207,7 @@ impl<M> Network<M> {
     ///
     /// `healed` lists `(link index, initial retransmission timeout)` pairs. Each message is returned with the time of its next
     /// retransmission, or with `None` if the sender has stopped retransmitting it.
-    pub fn release(
+    pub(crate) fn release(
         &mut self,
         now: Instant,
         healed: impl IntoIterator<Item = (u32, Span)>,
@@ -229,7 +229,7 @@ impl<M> Network<M> {
     }
 
     /// Removes and returns the messages that a crashed process has buffered on partitioned links, oldest first. `sender` is its process index.
-    pub fn forget(&mut self, sender: u32) -> impl Iterator<Item = M> {
+    pub(crate) fn forget(&mut self, sender: u32) -> impl Iterator<Item = M> {
         let held_by_sender = self.held.range((sender, 0)..=(sender, u32::MAX));
         let held_keys: Vec<_> = held_by_sender.map(|(held_key, _)| *held_key).collect();
         let dropped_by_link = held_keys.iter().filter_map(|held_key| self.held.remove(held_key));
@@ -240,7 +240,7 @@ impl<M> Network<M> {
     }
 
     /// Number of messages held at partitioned links.
-    pub fn held(&self) -> usize {
+    pub(crate) fn held(&self) -> usize {
         self.currently_held
     }
 }

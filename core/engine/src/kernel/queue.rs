@@ -147,7 +147,7 @@ impl<E: Copy> Queue<E> {
 
     /// Time of the next event.
     #[inline]
-    pub fn next_at(&self) -> Option<Instant> {
+    pub(crate) fn next_at(&self) -> Option<Instant> {
         self.sorted_keys.last().map(|key| key.at())
     }
 

@@ -9,7 +9,7 @@
 //! transmission is acknowledged, as RACK does (RFC 8985), or else after a timeout that doubles each time. Acknowledgements are
 //! never lost, and there is no congestion control.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::{Instant, Span};
 
 use super::network::{backoff_rto, transmission_offsets};

@@ -6,7 +6,6 @@ use netsplit_base::time::Span;
 use super::EvaluationContext;
 
 /// The grace period at the end of a run: an unanswered message younger than this counts as in flight, not as lost.
-#[doc(hidden)]
 pub const IN_TRANSIT: Span = Span::from_millis(1_000);
 
 /// The result of a correctness check on a run.
@@ -43,14 +42,12 @@ impl CheckResult {
     }
 
     /// An inconclusive result for a run with nothing to check. `cases` names the missing items, such as "committed transactions".
-    #[doc(hidden)]
     pub fn empty(cases: &str) -> Self {
         Self::inconclusive(format!("Nothing to check: this run has no {cases}."))
     }
 
     /// Makes the result inconclusive if `count`, the number of cases still unfinished at the end of the run, is not 0. A failure stays a failure.
     #[must_use]
-    #[doc(hidden)]
     pub fn unless_unfinished(self, count: usize, cases: &str) -> Self {
         if count == 0 || self.holds == CheckOutcome::No {
             return self;
@@ -62,7 +59,6 @@ impl CheckResult {
 
     /// Makes the result inconclusive if the run was truncated. Use it for checks of the final state.
     #[must_use]
-    #[doc(hidden)]
     pub fn of_final_state(self, facts: &EvaluationContext<'_>) -> Self {
         match facts.recording.truncated {
             Some(_) => Self::inconclusive(format!(

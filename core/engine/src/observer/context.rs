@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;

@@ -1,7 +1,7 @@
 //! The types with which a design pattern declares its metrics, correctness checks, charts, tables, badges and log text.
 //!
 //! Each declaration carries its own functions: when it applies and how it is measured. A pattern collects its declarations in one
-//! [`Observer`], and `netsplit_model::evaluation::all` lists the observers. No other code matches on an id, so every id has an implementation.
+//! [`Observer`], and `netsplit_scenario::evaluation::all` lists the observers. No other code matches on an id, so every id has an implementation.
 //!
 //! A verdict can pass only through [`CheckResult::checked`], which takes the number of cases examined. A truncated run never passes, and
 //! work that the recording lists as unfinished does not count as a violation.
@@ -13,10 +13,9 @@ mod snapshot;
 mod time_axis;
 
 pub use check_result::CheckResult;
-#[doc(hidden)]
 pub use check_result::IN_TRANSIT;
 pub use context::{Derived, EvaluationContext, checked_ratio};
-pub use quantile::{histogram, mean, quantiles};
+pub use quantile::{mean, quantiles};
 pub use snapshot::{FlightState, NodeTable, ProcessState, RunSnapshot, State};
 pub use time_axis::{TimeAxis, levels, ratio};
 

@@ -39,12 +39,7 @@ const BINS_PER_DECADE: f64 = 20.0;
 /// The lowest latency in a histogram, in seconds. Logarithmic bins cannot represent zero.
 const MIN_LATENCY: f64 = 1e-9;
 
-/// A latency histogram with logarithmic bins.
-pub fn histogram(latencies: &[Span]) -> Histogram {
-    weighted_histogram(latencies.iter().map(|latency| (*latency, 1)))
-}
-
-/// Like [`histogram`], for latencies that each come with a count.
+/// A histogram with logarithmic bins, of latencies that each come with a count.
 pub(crate) fn weighted_histogram(samples: impl Iterator<Item = (Span, u64)> + Clone) -> Histogram {
     let ranges = samples.clone().map(|(latency, _)| (latency, latency));
     let range = ranges.reduce(|(min, max), (low, high)| (min.min(low), max.max(high)));
@@ -82,7 +77,7 @@ mod tests {
     #[test]
     fn a_histogram_counts_every_value_once() {
         let values: Vec<_> = (0..5000_u64).map(|index| Span(index * index * 1000)).collect();
-        let histogram = histogram(&values);
+        let histogram = weighted_histogram(values.iter().map(|value| (*value, 1)));
         assert_eq!(histogram.counts.iter().sum::<u64>(), 5000);
         assert_eq!(histogram.bounds.len(), histogram.counts.len() + 1);
         for (bin, count) in histogram.counts.iter().enumerate().skip(1) {

@@ -8,7 +8,8 @@ use netsplit_base::time::Instant;
 use crate::kernel::{Conditions, ProcessCondition};
 use crate::plan::Plan;
 use crate::recording::{Entry, Recording, TraceEvent};
-use crate::vocabulary::{BreakerState, MessageKind, ReportName, Status};
+use crate::vocabulary::{BreakerState, MessageKind, ReportName};
+use netsplit_base::status::Status;
 
 /// A snapshot of a run at one instant.
 #[derive(Clone, Copy, Debug)]

@@ -78,7 +78,6 @@ impl TimeAxis {
     }
 
     /// The time range of the window that ends at a sample point.
-    #[doc(hidden)]
     pub fn range_before(&self, moment: usize) -> (Instant, Instant) {
         let until = (moment as u64 * self.bin_width.0).min(self.end.0);
         let from = moment.saturating_sub(self.window_bins) as u64 * self.bin_width.0;

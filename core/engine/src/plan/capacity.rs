@@ -5,13 +5,11 @@ use netsplit_base::time::Instant;
 use super::{Change, Plan};
 
 /// The history of a node's per-process concurrency limit, as `(start time, limit)` pairs.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct Capacity(Vec<(Instant, u32)>);
 
 impl Capacity {
     /// The capacity of a node; `None` if it has no concurrency limit.
-    #[doc(hidden)]
     pub fn of(plan: &Plan, node: usize) -> Option<Self> {
         let initial_limit = plan.shape.topology.nodes[node].concurrency?;
         let mut limits = vec![(Instant::ZERO, initial_limit)];
@@ -32,7 +30,6 @@ impl Capacity {
     ///
     /// `slot_area` is the total busy time, in thread-nanoseconds, and `processes` is the number of processes that it covers. The result
     /// is capped at 1, because running requests can exceed a concurrency limit that was just lowered.
-    #[doc(hidden)]
     pub fn utilisation(
         &self,
         slot_area: f64,
@@ -44,7 +41,6 @@ impl Capacity {
     }
 
     /// The thread-nanoseconds available to one process in a time range.
-    #[doc(hidden)]
     pub fn available(&self, (from, to): (Instant, Instant)) -> f64 {
         let end_times = self.0.iter().skip(1).map(|(at, _)| *at).chain([to]);
         let thread_times = self.0.iter().zip(end_times).map(|((start, limit), end)| {

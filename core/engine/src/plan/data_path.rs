@@ -1,6 +1,6 @@
 //! Finds out whether a request can reach stored values.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 
 use super::{Op, Settings, Shape};
 use crate::vocabulary::{RequestKind, Verb};

@@ -23,13 +23,11 @@ pub struct LeaderTarget {
     /// Number of replicas to target in addition to the leader. They are the replicas that follow the leader in index order, wrapping around.
     pub beside: u32,
     /// For a fault between two groups of processes, such as a partition: true if the target is in the second group.
-    #[doc(hidden)]
     pub second: bool,
 }
 
 /// The kind of target that a fault affects once the leaders are known.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 pub enum TargetKind {
     /// Only the processes that the leader targets select.
     Processes,
@@ -39,7 +37,6 @@ pub enum TargetKind {
 
 /// The two sides of a link fault, as membership flags by process. An omitted side is all other processes; omitting both selects all links.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 pub struct Sides {
     /// The sending side.
     pub from: Option<Vec<bool>>,
@@ -113,7 +110,6 @@ impl LeaderTarget {
 
 /// The indices of the network links from the first group of processes in `sides` to the second. Includes the reverse links unless the
 /// fault is one-way.
-#[doc(hidden)]
 pub fn links_between(shape: &Shape, sides: &Sides) -> Vec<u32> {
     let is_in_group =
         |group: Option<&Vec<bool>>, process: u32| group.map(|group| group[process as usize]);

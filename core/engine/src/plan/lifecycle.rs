@@ -38,7 +38,7 @@ impl Default for LifecycleSettings {
 
 impl Settings {
     /// True if this process is the failover monitor of its node.
-    pub fn is_monitor(&self, shape: &Shape, process: u32) -> bool {
+    pub(crate) fn is_monitor(&self, shape: &Shape, process: u32) -> bool {
         let node = shape.processes[process as usize].node;
         self.nodes[usize::from(node)].lifecycle.monitor == Some(process)
     }

@@ -1,6 +1,6 @@
 //! A resolved scenario: names are indices, distributions are samplers, and faults have times and targets.
 //!
-//! This module only defines the data. The planner of `netsplit-model` builds it, so the engine does not depend on node kinds.
+//! This module only defines the data. The planner of `netsplit-scenario` builds it, so the engine does not depend on node kinds.
 
 pub(crate) mod assumptions;
 mod capacity;
@@ -12,43 +12,39 @@ mod fault;
 mod fault_label;
 mod health;
 mod lifecycle;
-pub(crate) mod message_names;
+pub mod message_names;
 mod message_times;
 mod notice;
 pub(crate) mod program;
 mod route;
 mod run_limits;
-pub(crate) mod service_handlers;
+pub mod service_handlers;
 mod settings;
 mod shape;
-pub(crate) mod sliders;
+pub mod sliders;
 mod slo;
 mod source;
-pub(crate) mod timetable;
+pub mod timetable;
 
 use std::sync::Arc;
 
 pub use assumptions::Assumptions;
-#[doc(hidden)]
 pub use capacity::Capacity;
 pub use cpu::CpuSettings;
 pub(crate) use data_path::reaches_values;
 pub use deployment::{DeploymentPlan, Release};
 pub use dynamic_target::{DynamicTarget, LeaderTarget, ResolvedTarget};
-#[doc(hidden)]
 pub use dynamic_target::{Sides, TargetKind, links_between};
 pub use fault::{Change, FaultSchedule, Outages, PlannedFault, Rollout};
 pub use fault_label::FaultLabel;
 pub use health::{CheckSettings, HealthCheckSettings};
-#[doc(hidden)]
 pub use lifecycle::LifecycleSettings;
 pub use message_times::MessageTimes;
 pub use notice::Notice;
-#[doc(hidden)]
-pub use program::Usage;
 pub use program::{
     Alternative, Failures, Fork, Handlers, Op, Program, Put, STATUSES, is_permanent,
 };
+pub use program::{Usage, is_in_degrading_try};
 pub use route::{DiscoverySettings, HostRules, Outcomes, RetryHost, RouteSettings, Selection};
 pub use run_limits::RunLimits;
 pub use settings::{

@@ -22,13 +22,11 @@ pub struct Notice {
 
 impl Notice {
     /// Creates a notice about the setting at `path`.
-    #[doc(hidden)]
     pub fn new(path: &Path, problem: String, advice: impl Into<String>) -> Self {
         Self { path: path.as_str().to_owned(), problem, advice: advice.into() }
     }
 
     /// Warns that a fault starts after the run has ended.
-    #[doc(hidden)]
     pub fn late(path: &Path, at: Span, duration: Span) -> Self {
         let problem = format!(
             "the fault starts at {at}, but the run ends at {duration}, so it has no effect"
@@ -37,7 +35,6 @@ impl Notice {
     }
 
     /// Warns that no link connects the two sides of a fault.
-    #[doc(hidden)]
     pub fn between_nobody(path: &Path) -> Self {
         let problem = "no link connects the two sides, so the fault has no effect";
         Self::new(
@@ -48,7 +45,6 @@ impl Notice {
     }
 
     /// Warns that a fault targets an instance that its node does not have.
-    #[doc(hidden)]
     pub fn vanished(path: &Path, target: &str) -> Self {
         let target = shorten(target);
         let problem = format!(
@@ -58,7 +54,6 @@ impl Notice {
     }
 
     /// Warns that a fault targets a zone or region with no instance, because the node has too few replicas to place one there.
-    #[doc(hidden)]
     pub fn empty_area(path: &Path, target: &str) -> Self {
         let problem = format!(
             "the fault targets {}, but no instance is there, so this target has no effect",
@@ -68,7 +63,6 @@ impl Notice {
     }
 
     /// Warns that a rolling update cannot replace any process, because its minimum number of serving processes leaves none to spare.
-    #[doc(hidden)]
     pub fn irreplaceable(path: &Path, processes: usize) -> Self {
         let problem = format!(
             "`min_available` requires all instances ({processes}) to keep serving, so the rollout cannot replace any instance"
@@ -77,7 +71,6 @@ impl Notice {
     }
 
     /// Returns a warning if an objective (SLO) always passes or always fails, given the possible range of its metric; otherwise `None`.
-    #[doc(hidden)]
     pub fn settled(
         path: &Path,
         want: &str,

@@ -261,7 +261,6 @@ pub struct Program {
 
 /// How often a request executes an instruction, given the branches and forks around it.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[doc(hidden)]
 pub struct Usage {
     /// Mean number of executions.
     pub mean: f64,
@@ -344,26 +343,22 @@ impl Program {
     ///
     /// `handlers[i]` is the index to jump to if instruction `i` fails. `tried` holds the instruction ranges of the `try` blocks whose
     /// fallback gives a degraded response.
-    #[doc(hidden)]
     pub fn compiled(ops: Vec<Op>, handlers: Vec<Option<u16>>, tried: Vec<Range<u16>>) -> Self {
         Self { ops, failure_targets: handlers, degrading_try_blocks: tried, usage: Vec::new() }
     }
 
     /// Attaches the per-request execution counts ([`Usage`]) of the instructions, in program order.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_usage(self, usage: Vec<Usage>) -> Self {
         Self { usage, ..self }
     }
 
     /// How often a request executes the instruction at index `index`.
-    #[doc(hidden)]
     pub fn usage(&self, index: usize) -> Usage {
         self.usage.get(index).copied().unwrap_or_default()
     }
 
     /// Iterates over the instructions, each with how often one request executes it.
-    #[doc(hidden)]
     pub fn used_ops(&self) -> impl Iterator<Item = (&Op, Usage)> {
         let ops = self.ops.iter().enumerate();
         ops.map(|(index, op)| (op, self.usage(index)))
@@ -440,7 +435,6 @@ impl Handlers {
     }
 
     /// The handler that each named API endpoint runs for the operation `verb`.
-    #[doc(hidden)]
     pub fn endpoints(&self, verb: Verb) -> impl Iterator<Item = &Program> {
         let handlers = self.endpoints.values();
         handlers.map(move |programs| &programs[usize::from(verb.mutates())])

@@ -3,7 +3,7 @@
 use std::fmt::Debug;
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{Sampler, Zipf};
 use netsplit_base::time::Instant;
 use netsplit_machines::resilience::ProbeSettings;
@@ -169,20 +169,18 @@ impl Settings {
     }
 
     /// True if the node deduplicates the retries of one call; see [`MachineSettings::deduplicates_attempts`].
-    #[doc(hidden)]
-    pub fn deduplicates_attempts(&self, node: usize) -> bool {
+    pub(crate) fn deduplicates_attempts(&self, node: usize) -> bool {
         let machine = self.nodes[node].machine.as_ref();
         machine.is_some_and(|machine| machine.deduplicates_attempts())
     }
 
     /// True if any call is hedged with tied requests, where the first attempt to start executing cancels the others.
-    pub fn may_tie(&self) -> bool {
+    pub(crate) fn may_tie(&self) -> bool {
         let mut hedges = self.routes.iter().filter_map(|route| route.hedge);
         hedges.any(|hedge| hedge.tied)
     }
 
     /// Estimates the numbers of client requests and simulation events in a fault-free run that lasts until `end`.
-    #[doc(hidden)]
     pub fn expected(&self, shape: &Shape, end: Instant) -> SizeEstimate {
         let mut memo = SortedMap::new();
         let mut estimate = SizeEstimate::default();

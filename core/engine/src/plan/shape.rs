@@ -162,7 +162,7 @@ impl Shape {
     /// Iterates over all client-side load balancers, yielding the index range of the instances that each one chooses from.
     ///
     /// A process has one load balancer for each outgoing route (call-graph edge).
-    pub fn load_balancers(&self) -> impl Iterator<Item = Range<u32>> {
+    pub(crate) fn load_balancers(&self) -> impl Iterator<Item = Range<u32>> {
         let balancers_of = |route: &RoutePlan| {
             let endpoints = route.endpoints.0..route.endpoints.1;
             std::iter::repeat_n(endpoints, self.replicas(route.from) as usize)
@@ -196,7 +196,7 @@ impl Shape {
     }
 
     /// Index of the client-side load balancer that `process` uses for an outgoing route (caller-to-callee edge).
-    pub fn load_balancer(&self, process: u32, route: u16) -> usize {
+    pub(crate) fn load_balancer(&self, process: u32, route: u16) -> usize {
         let caller = self.processes[process as usize].replica;
         (self.routes[route as usize].first_load_balancer + caller) as usize
     }

@@ -2,10 +2,9 @@
 //!
 //! Metrics and verdicts depend on the plan, so the parser receives their names as a [`Catalogue`].
 
-use netsplit_base::internal::{
-    COMPARISON_SIGNS, NameSource, result_id, result_names, split_metric_id,
-};
+use netsplit_base::params::NameSource;
 use netsplit_base::params::{Money, Rate, Ratio, shorten, unknown};
+use netsplit_base::result_names::{COMPARISON_SIGNS, result_id, result_names, split_metric_id};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;

@@ -1,6 +1,6 @@
 //! A store whose replicas all take writes, see [`netsplit_machines::replication::multi_leader`].
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::time::Instant;
 use netsplit_machines::replication::multi_leader::{
     Change, Dot, Input, Message, MultiLeader, MultiLeaderSettings, Reply, Timer, Write,

@@ -3,7 +3,7 @@
 //! Accesses to key-value stores are kept in [`Recording::store_calls`]. The others, and the columns that [`StoreCall`] lacks, are kept
 //! here, and are excluded from the recording's digest (hash).
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_machines::transactions::saga::IdempotencyKey;
 

@@ -2,7 +2,8 @@
 
 use netsplit_base::time::Instant;
 
-use crate::vocabulary::{BreakerState, MessageKind, Outcome, ReportName, Status};
+use crate::vocabulary::{BreakerState, MessageKind, Outcome, ReportName};
+use netsplit_base::status::Status;
 
 /// An entry of the trace.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -8,7 +8,7 @@ use crate::vocabulary::MessageKind;
 
 /// The fields that identify a message in the trace.
 #[derive(Clone, Copy, Debug)]
-pub struct MessageNote {
+pub(crate) struct MessageNote {
     /// Index of the network link that carries the message.
     pub link: u32,
     /// The id of the client request that the message belongs to.
@@ -21,19 +21,19 @@ pub struct MessageNote {
 
 impl Recorder {
     /// Records that a message was sent, with its expected arrival time.
-    pub fn sent(&mut self, now: Instant, note: MessageNote, arrives: Instant) {
+    pub(crate) fn sent(&mut self, now: Instant, note: MessageNote, arrives: Instant) {
         let MessageNote { link, request, kind, attempt } = note;
         self.trace(now, TraceEvent::Sent { link, request, arrives, kind, attempt });
     }
 
     /// Records that a message arrived.
-    pub fn received(&mut self, now: Instant, note: MessageNote) {
+    pub(crate) fn received(&mut self, now: Instant, note: MessageNote) {
         let MessageNote { link, request, kind, attempt } = note;
         self.trace(now, TraceEvent::Received { link, request, kind, attempt });
     }
 
     /// Records that a message was lost.
-    pub fn lost(&mut self, now: Instant, note: MessageNote) {
+    pub(crate) fn lost(&mut self, now: Instant, note: MessageNote) {
         let MessageNote { link, request, kind, attempt } = note;
         self.trace(now, TraceEvent::Lost { link, request, kind, attempt });
     }

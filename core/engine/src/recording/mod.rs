@@ -2,16 +2,16 @@
 //!
 //! Operations and time series are exact and complete. Only the trace is sampled, by request, when a run is large.
 
-pub(crate) mod accesses;
+pub mod accesses;
 mod annotations;
 mod breaker_calls;
 mod cpu;
 mod digest;
-pub(crate) mod disk_stalls;
+pub mod disk_stalls;
 mod entry;
-pub(crate) mod exhaustion;
-pub(crate) mod failures;
-pub(crate) mod latency_set;
+pub mod exhaustion;
+pub mod failures;
+pub mod latency_set;
 mod memory;
 mod messages;
 mod observation;
@@ -21,22 +21,21 @@ mod retried_writes;
 pub(crate) mod saga_writes;
 mod series;
 mod steps;
-pub(crate) mod totals;
+pub mod totals;
 mod unfinished;
 mod unsampled;
 
-#[doc(hidden)]
 pub use annotations::Annotation;
 pub use breaker_calls::{BreakerAdmission, BreakerCall, BreakerResult};
 pub use cpu::{CpuSeries, CpuUsage};
 pub use digest::Digest;
 pub use entry::{Entry, TraceEvent};
-pub use messages::MessageNote;
+pub(crate) use messages::MessageNote;
 pub use observation::Observation;
 pub use pairs::with_second_keys;
-pub use recorder::Recorder;
+pub(crate) use recorder::Recorder;
 pub use retried_writes::RetriedWrite;
-pub use saga_writes::{SagaEffects, SagaWrite};
+pub use saga_writes::{HandlerRun, SagaEffects, SagaWrite};
 pub use series::{NodeTotals, NodeWindow, ProcessBin, ProcessSeries, RouteSeries, RouteWindow};
 pub use steps::{Step, StepEvent};
 pub use unfinished::Unfinished;
@@ -44,18 +43,15 @@ pub use unfinished::Unfinished;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::Seed;
 use netsplit_base::time::{Instant, Span};
 
 use crate::plan::{Plan, ResolvedTarget};
-use crate::vocabulary::{RequestKind, Verb};
+use crate::vocabulary::{Outcome, RequestKind, Verb};
 use accesses::AccessLog;
 use failures::TracedFailure;
 use totals::RequestTotals;
-
-#[doc(hidden)]
-pub use crate::vocabulary::Outcome;
 
 /// The output of a run, from which every metric, verdict (correctness check) and view is computed.
 ///

@@ -1,6 +1,6 @@
 //! Splits calls that write two keys into one call per key, for checks of single-key histories.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::{Observation, StoreCall};
 use crate::vocabulary::Observed;

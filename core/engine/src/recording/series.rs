@@ -252,7 +252,6 @@ impl ProcessSeries {
 
 impl RouteSeries {
     /// True if the route (caller-to-callee edge) carried any attempt or message.
-    #[doc(hidden)]
     pub fn was_used(&self) -> bool {
         self.attempts.iter().any(|count| *count > 0)
     }

@@ -96,7 +96,7 @@ pub enum StepEvent {
 
 impl Recorder {
     /// Selects client requests, by id, for detailed tracing: each of their [`Step`]s is recorded.
-    pub fn follow(&mut self, requests: &[u32]) {
+    pub(crate) fn follow(&mut self, requests: &[u32]) {
         for request in requests {
             let count = self.detailed_requests.len().max(*request as usize + 1);
             self.detailed_requests.resize(count, false);
@@ -106,7 +106,7 @@ impl Recorder {
 
     /// Records an event of a request, if [`Self::follow`] has selected that request.
     #[inline]
-    pub fn step(&mut self, at: Instant, request: u32, what: StepEvent) {
+    pub(crate) fn step(&mut self, at: Instant, request: u32, what: StepEvent) {
         if self.traces_in_detail(request) {
             self.record_step(Step { at, request, what });
         }

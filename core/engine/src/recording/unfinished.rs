@@ -1,6 +1,6 @@
 //! Tracks the work that is unfinished when a run ends, so that correctness checks do not mistake a backlog for a violation.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::sort;
 
 /// Queued, running and deferred work at the end of a run.
@@ -31,27 +31,23 @@ impl Unfinished {
     }
 
     /// True if the process stores the event; see [`Driver::stored_events`](crate::driver::Driver::stored_events).
-    #[doc(hidden)]
     pub fn stores_event(&self, process: u32, route: u16, event: u32) -> bool {
         let events = self.stored_events.get(&process);
         events.is_some_and(|events| events.binary_search(&(route, event)).is_ok())
     }
 
     /// True if any node still had work for the client request when the run ended.
-    #[doc(hidden)]
     pub fn has(&self, request: u32) -> bool {
         let mut work = self.work.range((request, 0)..=(request, u16::MAX));
         work.next().is_some()
     }
 
     /// True if `node` still had work for the client request when the run ended.
-    #[doc(hidden)]
     pub fn has_at(&self, request: u32, node: u16) -> bool {
         self.work.contains(&(request, node))
     }
 
     /// True if the process was down or still recovering when the run ended.
-    #[doc(hidden)]
     pub fn is_unready(&self, process: u32) -> bool {
         self.unready_processes.contains(&process)
     }

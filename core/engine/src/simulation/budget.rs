@@ -34,7 +34,6 @@ const VERSIONED_PAYLOAD_BYTES: u64 = 40;
 
 impl Simulation {
     /// Number of protocol messages that are in flight or held at a link.
-    #[doc(hidden)]
     pub fn payloads_in_flight(&self) -> u64 {
         self.transport.payload_count()
     }
@@ -70,7 +69,7 @@ impl Simulation {
         task_requests.chain(call_requests).min().unwrap_or(u32::MAX)
     }
 
-    #[doc(hidden)]
+    /// The estimated memory of the run so far, in bytes.
     pub fn memory(&self) -> u64 {
         let (vectors, payloads) = self.clients.versions.interned_counts();
         self.recorder.memory()

@@ -3,7 +3,7 @@
 //! A host that goes down closes nothing, so its outgoing connections still count against its callees' limits. Its incoming connections are
 //! reset when it comes back.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::run::Simulation;
 use crate::packet::{CallId, Packet, Request};

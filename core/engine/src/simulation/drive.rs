@@ -104,7 +104,6 @@ impl Simulation {
     }
 
     /// Replaces the disk of a stopped process with an empty one.
-    #[doc(hidden)]
     pub fn lose_disk(&mut self, process: u32) {
         self.with_driver(process, |driver, run| {
             driver.lose_disk();

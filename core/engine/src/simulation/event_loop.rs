@@ -152,7 +152,6 @@ impl Simulation {
     }
 
     /// A copy of the recording so far, for replay; the run continues. Its totals leave out the work in flight.
-    #[doc(hidden)]
     pub fn snapshot(&self) -> Recording {
         let recorder = self.recorder.clone();
         recorder.close(self.now, self.event_count, 0, Some(Budget::Time))

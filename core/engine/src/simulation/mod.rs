@@ -26,7 +26,7 @@
 //! The order of scheduled events and recorder calls determines the digest of a run. Handling an event must not allocate.
 
 mod budget;
-pub(crate) mod call;
+pub mod call;
 mod client;
 mod connections;
 mod controllers;
@@ -35,8 +35,8 @@ mod drive;
 mod event;
 mod event_loop;
 mod faults;
-pub(crate) mod lineage;
-pub(crate) mod outages;
+pub mod lineage;
+pub mod outages;
 mod replicas;
 mod run;
 mod state;
@@ -46,5 +46,4 @@ mod timers;
 pub use event::Event;
 pub use event_loop::Progress;
 pub use run::Simulation;
-#[doc(hidden)]
 pub use state::listings::Unlisted;

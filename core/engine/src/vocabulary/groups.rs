@@ -42,7 +42,7 @@ impl GroupMembers {
     }
 
     /// The inverse of [`Self::packed`].
-    pub const fn unpacked(number: u64) -> Self {
+    pub(crate) const fn unpacked(number: u64) -> Self {
         Self {
             members: number as u16,
             outgoing: (number >> 16) as u16,

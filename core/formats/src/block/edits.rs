@@ -2,9 +2,10 @@
 
 use netsplit_base::params::{Issue, Issues, Path};
 use netsplit_base::sort;
-use netsplit_model::internal::{Changes, with_sorted_sliders, without_faults};
-use netsplit_scenario::internal::{fault_values, slider_settings};
+use netsplit_labs::link::changes::{Changes, with_sorted_sliders, without_faults};
+use netsplit_scenario::editing::parts::slider_settings;
 use netsplit_scenario::runner;
+use netsplit_scenario::scenario::part_slider::fault_values;
 use netsplit_scenario::scenario::{Document, differences};
 
 use super::keys::{Keys, check_length};

@@ -2,14 +2,16 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::{self, Issues, Path, unknown};
 use netsplit_base::summary::{CheckOutcome, ObjectiveResult, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, RunLimits, Slo, check_type};
 use netsplit_engine::recording::{Level, Recording};
-use netsplit_scenario::internal::{Caveats, evaluate, skip_fault_free_run};
+use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::warnings::Caveats;
 use netsplit_scenario::runner;
+use netsplit_scenario::runner::evaluate;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::internal::nearest_key;
+use netsplit_base::params::nearest_key;
 use netsplit_base::params::{self, Field, Issue, Issues, Path, declare, nearest, shorten};
 use netsplit_base::time::Span;
-use netsplit_model::internal::read_list;
+use netsplit_labs::view::read_list;
 use netsplit_scenario::scenario::{Scenario, StepTarget};
 use serde_json::{Map, Value};
 

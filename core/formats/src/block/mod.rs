@@ -7,29 +7,29 @@
 //! use netsplit_formats::block::Block;
 //!
 //! let block = Block::parse("lab: start\nset: { attempts: 2 }").unwrap();
-//! let resolved = block.resolve(netsplit_model::presets::first().text, &[], &[]).unwrap();
+//! let resolved = block.resolve(netsplit_labs::presets::first().text, &[]).unwrap();
 //! assert!(resolved.link.address().starts_with("?lab=start&v=2&attempts=2"));
 //! ```
 
 mod edits;
 pub(crate) mod expectation;
 mod keys;
-pub(crate) mod poster;
+pub mod poster;
 pub(crate) mod race;
 mod resolve;
-pub(crate) mod revision;
+pub mod revision;
 #[cfg(test)]
 mod tests;
 mod text;
-pub(crate) mod write;
+pub mod write;
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
 use serde_json::Value;
 
-pub use expectation::{Case, Expectation};
+pub use expectation::{Case, Expectation, page_truncation, run_case};
 use keys::Keys;
-pub use race::Variant;
+pub use race::{Variant, variant_document, variant_json};
 pub use text::BlockError;
 use text::SourceMap;
 

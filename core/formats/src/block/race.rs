@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::sort;
-use netsplit_model::internal::merge;
-use netsplit_model::link::LONGEST_NAME;
+use netsplit_labs::link::LONGEST_NAME;
+use netsplit_labs::merge::merge;
 use netsplit_scenario::scenario::{Document, controls, global_controls};
 use serde_json::{Value, json};
 
@@ -132,7 +132,7 @@ pub(super) fn check_not_overridden(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let slider = netsplit_scenario::internal::PartSlider::parse;
+    let slider = netsplit_scenario::scenario::part_slider::PartSlider::parse;
     let is_same =
         |other: &String| other == name || slider(name).is_some_and(|it| slider(other) == Some(it));
     if let Some(variant) = variants.iter().find(|variant| variant.fixed.iter().any(is_same)) {

@@ -1,17 +1,22 @@
 //! Applies a block to its scenario. Every issue gets the path of the block's key that caused it.
 
-use netsplit_base::internal::{COMPARISON_SIGNS, NameSource, names_verdict};
+use netsplit_base::params::NameSource;
 use netsplit_base::params::{Field, Issues, Path, unknown};
+use netsplit_base::result_names::{COMPARISON_SIGNS, names_verdict};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::check_type;
-use netsplit_model::internal::{
-    Changes, INTRO, numbered_page, path_control, with_slider_names, write_list,
-};
-use netsplit_model::link::{DEFAULT_SEED, Link};
+use netsplit_labs::link::changes::Changes;
+use netsplit_labs::link::introduction::{INTRO, numbered_page};
+use netsplit_labs::link::{DEFAULT_SEED, Link};
+use netsplit_labs::path_control::{path_control, with_slider_names};
+use netsplit_labs::view::write_list;
 use netsplit_replay::figures;
+use netsplit_scenario::cause::Harm;
 use netsplit_scenario::editing::change;
-use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::{Origin, as_lab, inherit_lab, input_text};
+use netsplit_scenario::scenario;
+use netsplit_scenario::scenario::Origin;
+use netsplit_scenario::scenario::built_in::{as_lab, inherit_lab};
+use netsplit_scenario::scenario::typed::input_text;
 use netsplit_scenario::scenario::{Document, Scenario, StepTarget, Try, global_controls, located};
 use netsplit_scenario::{evaluation, runner};
 use serde_json::Value;
@@ -256,7 +261,7 @@ fn check_options(
             && !with_slider_names(document, std::iter::once(name.as_str())).is_empty()
             && path_control(document, document, name).is_none()
         {
-            let problem = netsplit_model::internal::part_slider_problem(document, name)
+            let problem = netsplit_labs::path_control::part_slider_problem(document, name)
                 .unwrap_or_else(|| unknown("control", name, control_names.iter().copied()));
             issues.add(&root.child(key), problem);
         }
@@ -302,7 +307,7 @@ fn check_figure(
     parent: &Path,
     issues: &mut Issues,
 ) -> Result<(), Issues> {
-    let Some(id) = id.filter(|id| *id != figures::DIAGRAM) else {
+    let Some(id) = id.filter(|id| *id != scenario::DIAGRAM) else {
         return Ok(());
     };
     let names = figures::names(&runner::plan(document)?);
@@ -310,7 +315,7 @@ fn check_figure(
         let figure_ids = names.iter().map(|name| name.id.as_str());
         issues.add(
             &parent.child("figure"),
-            unknown("figure", id, figure_ids.chain([figures::DIAGRAM])),
+            unknown("figure", id, figure_ids.chain([scenario::DIAGRAM])),
         );
     }
     Ok(())

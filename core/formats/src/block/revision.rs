@@ -1,7 +1,7 @@
-//! Chooses the revision of a block's lab, by the rules for links (`netsplit_model::link`).
+//! Chooses the revision of a block's lab, by the rules for links (`netsplit_labs::link`).
 
-use netsplit_model::link::Link;
-use netsplit_model::presets::Revision;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets::Revision;
 use netsplit_scenario::scenario::Document;
 
 use super::resolve::resolve;

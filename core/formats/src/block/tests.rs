@@ -1,6 +1,6 @@
 //! Tests the links that blocks resolve to. The CLI's tests cover errors and expectations.
 
-use netsplit_model::presets;
+use netsplit_labs::presets;
 
 use super::*;
 
@@ -185,6 +185,6 @@ fn a_compared_design_may_have_its_own_scenario_and_seed() {
     assert_eq!(document.get("nodes"), forked.get("nodes"));
     assert_eq!(document.get("workload"), dragged.get("workload"));
     let invalid = Block::parse(&text.replace("seed: 9", "seed: -1")).unwrap();
-    let errors = invalid.resolve(netsplit_model::presets::first().text, &[]).unwrap_err();
+    let errors = invalid.resolve(netsplit_labs::presets::first().text, &[]).unwrap_err();
     assert!(errors[0].message.contains("expected an integer from 0"), "{errors:?}");
 }

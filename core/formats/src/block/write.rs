@@ -2,10 +2,11 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::ENGINE;
-use netsplit_model::internal::{
-    Changes, View, read_list, reference_run, relative_run, starting_design, with_sorted_sliders,
-};
-use netsplit_model::link::{DEFAULT_SEED, Link};
+use netsplit_labs::link::baseline::{reference_run, relative_run};
+use netsplit_labs::link::changes::{Changes, with_sorted_sliders};
+use netsplit_labs::link::introduction::starting_design;
+use netsplit_labs::link::{DEFAULT_SEED, Link};
+use netsplit_labs::view::{View, read_list};
 use netsplit_scenario::scenario::Document;
 use serde_json::{Map, Value, json};
 

@@ -7,11 +7,11 @@ mod open;
 mod scenario;
 mod source;
 mod tree;
-pub(crate) mod yaml;
+pub mod yaml;
 
 pub(crate) use decode::lossy_text;
 pub use decode::{Decoder, decode};
-pub use error::{Choice, InputError};
+pub use error::{Choice, InputError, ambiguous};
 pub use open::{Opened, open};
 pub use scenario::{scenario, scenario_json};
 pub use source::{locate_paths, print_source, update_source};

@@ -1,8 +1,8 @@
 //! Opens any input that the page and the command line open.
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_model::link::Link;
-use netsplit_model::presets;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
 
 use super::scenario::validated;
 use crate::block::Source;

@@ -109,7 +109,7 @@ fn write_position(Position { line, column }: Position, json: &mut String) {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_model::presets;
+    use netsplit_labs::presets;
 
     use super::*;
 

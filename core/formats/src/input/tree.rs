@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::rc::Rc;
 
-use netsplit_base::internal::collect_map;
+use netsplit_base::collections::collect_map;
 use netsplit_base::params::shorten;
 use serde_json::{Map, Value};
 use yaml_rust2::parser::{Event, Parser, Tag};

@@ -1,7 +1,7 @@
 //! Opens a `netsplit` block as a link.
 
 use netsplit_base::params::{Issue, Issues, shorten};
-use netsplit_model::link::{LONGEST_NAME, Link};
+use netsplit_labs::link::{LONGEST_NAME, Link};
 use serde_json::Value;
 
 use super::lines::key_of;

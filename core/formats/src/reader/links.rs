@@ -1,7 +1,7 @@
 //! Finds Netsplit's links in plain text, in Markdown, and in the HTML that Share writes.
 
-use netsplit_base::internal::SortedSet;
-use netsplit_model::link::Link;
+use netsplit_base::collections::SortedSet;
+use netsplit_labs::link::Link;
 use pulldown_cmark::{Event, Parser, Tag};
 use quick_xml::escape::unescape;
 use serde_json::Value;

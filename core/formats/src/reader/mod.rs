@@ -10,9 +10,9 @@
 //! | `foreign` | the formats that belong elsewhere |
 
 mod answer;
-pub(crate) mod blocks;
+pub mod blocks;
 mod fences;
-pub(crate) mod foreign;
+pub mod foreign;
 mod lines;
 mod links;
 mod prose;

@@ -13,7 +13,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::internal::Lanes;
+use netsplit_base::lanes::Lanes;
 use netsplit_base::params::Issue;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};

@@ -13,8 +13,9 @@ mod tests;
 
 pub use narrative::notable_events;
 #[doc(inline)]
-pub use netsplit_base::internal::csv_cell as cell;
-pub use report::{markdown_text, report};
+#[cfg(test)]
+use netsplit_base::csv::csv_cell as cell;
+pub use report::{impact_paragraph, markdown_text, report};
 
 use std::str::FromStr;
 

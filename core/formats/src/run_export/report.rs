@@ -2,10 +2,10 @@
 
 use std::fmt::Write as _;
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_scenario::internal::sentence::Sentence;
-use netsplit_scenario::internal::value_text;
+use netsplit_scenario::censoring::value_text;
+use netsplit_scenario::sentence::Sentence;
 
 use super::notable_events;
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use netsplit_base::internal::csv_cell as cell;
+use netsplit_base::csv::csv_cell as cell;
 use netsplit_base::summary::Summary;
 
 /// Writes CSV with the columns `seconds,chart,line,value`, skipping missing values.

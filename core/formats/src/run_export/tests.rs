@@ -3,7 +3,7 @@
 use netsplit_base::summary::CheckOutcome;
 use netsplit_checker::history;
 use netsplit_checker::verdicts::linearizability::{self, Options};
-use netsplit_model::presets;
+use netsplit_labs::presets;
 use netsplit_scenario::runner;
 
 use super::*;

@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
-use netsplit_scenario::scenario::{Balance, Call, Failed, Fallback, Jitter, RetryHost};
+use netsplit_scenario::scenario::{Balance, Call, FailureCondition, Fallback, Jitter, RetryHost};
 use serde_json::{Value, json};
 
 use super::outliers::{
@@ -108,11 +108,17 @@ pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
     ),
     (retries_local_rejections, "retry.on: requests that the proxy itself rejects are not retried"),
     (
-        |call| retries_on(call, Failed::Timeout) && !retries_on(call, Failed::Refused),
+        |call| {
+            retries_on(call, FailureCondition::Timeout)
+                && !retries_on(call, FailureCondition::Refused)
+        },
         "retry.on: timeouts are retried with the reset condition, which also retries refused connections",
     ),
     (
-        |call| retries_on(call, Failed::Refused) && !retries_on(call, Failed::Timeout),
+        |call| {
+            retries_on(call, FailureCondition::Refused)
+                && !retries_on(call, FailureCondition::Timeout)
+        },
         "retry.after_reset: always off; only the reset condition, which also retries timeouts, covers a request that a crashing instance had received",
     ),
     (
@@ -125,21 +131,21 @@ pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
 ];
 
 /// The failures that a proxy sees as HTTP 503.
-const HTTP_503_FAILURES: [Failed; 5] = [
-    Failed::Rejected,
-    Failed::NotLeader,
-    Failed::Deposed,
-    Failed::Unavailable,
-    Failed::ServiceUnavailable,
+const HTTP_503_FAILURES: [FailureCondition; 5] = [
+    FailureCondition::Rejected,
+    FailureCondition::NotLeader,
+    FailureCondition::Deposed,
+    FailureCondition::Unavailable,
+    FailureCondition::ServiceUnavailable,
 ];
 
-fn retries_on(call: &Call, failure: Failed) -> bool {
+fn retries_on(call: &Call, failure: FailureCondition) -> bool {
     is_retried(call) && call.retry.on.contains(&failure)
 }
 
 pub(super) fn exports_key(call: &Call, path: &str) -> bool {
     matches!(path, "connections.connect_timeout" | "retry.reselect")
-        || path == "retry.after_reset" && !retries_on(call, Failed::Timeout)
+        || path == "retry.after_reset" && !retries_on(call, FailureCondition::Timeout)
 }
 
 /// The connect timeout and the policy that it comes from. Defaults to `limit`, the call's overall time limit.
@@ -450,8 +456,8 @@ fn retry_count(call: &Call) -> Option<(u32, &'static str)> {
 pub(super) fn retry_conditions(call: &Call) -> Vec<&'static str> {
     let is_retryable = |failure| retries_on(call, failure);
     let connection_conditions =
-        is_retryable(Failed::Refused).then_some(["connect-failure", "refused-stream"]);
-    let reset = is_retryable(Failed::Timeout).then_some("reset");
+        is_retryable(FailureCondition::Refused).then_some(["connect-failure", "refused-stream"]);
+    let reset = is_retryable(FailureCondition::Timeout).then_some("reset");
     let conditions = connection_conditions.into_iter().flatten().chain(reset);
     conditions.chain(["retriable-status-codes"]).collect()
 }

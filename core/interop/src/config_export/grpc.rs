@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use netsplit_base::time::Span;
-use netsplit_scenario::scenario::{Balance, Call, Failed, Fallback, Hedge, RetryHost};
+use netsplit_scenario::scenario::{Balance, Call, FailureCondition, Fallback, Hedge, RetryHost};
 use serde_json::{Value, json};
 
 use super::policies::{
@@ -60,7 +60,7 @@ const DIFFERENCES: &[Difference] = &[
         "retry.jitter: gRPC always applies up to 20 % jitter in either direction",
     ),
     (
-        |call| is_retried(call) && call.retry.on.contains(&Failed::Timeout),
+        |call| is_retried(call) && call.retry.on.contains(&FailureCondition::Timeout),
         "retry.on: calls that exceed their deadline are not retried",
     ),
     (
@@ -235,23 +235,26 @@ fn retryable_codes(call: &Call) -> Vec<&'static str> {
     codes.into_iter().collect()
 }
 
-fn status_code(failure: Failed) -> Option<&'static str> {
+fn status_code(failure: FailureCondition) -> Option<&'static str> {
     match failure {
-        Failed::Error => Some("INTERNAL"),
-        Failed::Rejected
-        | Failed::Refused
-        | Failed::NotLeader
-        | Failed::Deposed
-        | Failed::Unavailable
-        | Failed::BadGateway
-        | Failed::ServiceUnavailable => Some("UNAVAILABLE"),
-        Failed::Conflict => Some("ABORTED"),
-        Failed::TooManyRequests => Some("RESOURCE_EXHAUSTED"),
-        Failed::BadRequest => Some("INVALID_ARGUMENT"),
-        Failed::Unauthorized => Some("UNAUTHENTICATED"),
-        Failed::Forbidden => Some("PERMISSION_DENIED"),
-        Failed::NotFound => Some("NOT_FOUND"),
-        Failed::GatewayTimeout => Some("DEADLINE_EXCEEDED"),
-        Failed::Timeout | Failed::BreakerOpen | Failed::BulkheadFull | Failed::NoConnection => None,
+        FailureCondition::Error => Some("INTERNAL"),
+        FailureCondition::Rejected
+        | FailureCondition::Refused
+        | FailureCondition::NotLeader
+        | FailureCondition::Deposed
+        | FailureCondition::Unavailable
+        | FailureCondition::BadGateway
+        | FailureCondition::ServiceUnavailable => Some("UNAVAILABLE"),
+        FailureCondition::Conflict => Some("ABORTED"),
+        FailureCondition::TooManyRequests => Some("RESOURCE_EXHAUSTED"),
+        FailureCondition::BadRequest => Some("INVALID_ARGUMENT"),
+        FailureCondition::Unauthorized => Some("UNAUTHENTICATED"),
+        FailureCondition::Forbidden => Some("PERMISSION_DENIED"),
+        FailureCondition::NotFound => Some("NOT_FOUND"),
+        FailureCondition::GatewayTimeout => Some("DEADLINE_EXCEEDED"),
+        FailureCondition::Timeout
+        | FailureCondition::BreakerOpen
+        | FailureCondition::BulkheadFull
+        | FailureCondition::NoConnection => None,
     }
 }

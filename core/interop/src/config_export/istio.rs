@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_base::time::Span;
-use netsplit_scenario::scenario::{Call, Eject};
+use netsplit_scenario::scenario::{Call, OutlierDetection};
 use serde_json::{Value, json};
 
 use super::envoy::{
@@ -148,7 +148,7 @@ fn connection_pool(policies: &CallPolicies) -> Map {
 
 /// Istio never sets Envoy's `always_eject_one_host`, so the percentage must be large enough to eject one instance. The minimum is 1, because Istio
 /// replaces 0 with its default.
-fn max_ejection_percent(eject: &Eject, replicas: Option<u64>) -> (u64, &'static str) {
+fn max_ejection_percent(eject: &OutlierDetection, replicas: Option<u64>) -> (u64, &'static str) {
     let configured_percent = (percent(eject.most) as u64).max(1);
     match replicas
         .filter(|count| *count > 1 && eject.always_one)

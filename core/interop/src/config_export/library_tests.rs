@@ -1,7 +1,7 @@
 //! Tests that resilience4j and Polly exports either preserve each policy or report the difference, and can be imported again without notes.
 
 use netsplit_base::params::{Field, Issues, Path};
-use netsplit_model::presets;
+use netsplit_labs::presets;
 use netsplit_scenario::scenario::Call;
 use serde_json::{Value, json};
 

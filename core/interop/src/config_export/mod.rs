@@ -152,7 +152,6 @@ pub fn export(document: &Document, format: Format) -> Result<Export, Issues> {
 ///
 /// # Errors
 /// If the scenario cannot be read.
-#[doc(hidden)]
 pub fn export_selected(
     document: &Document,
     format: Format,

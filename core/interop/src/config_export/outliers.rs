@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
-use netsplit_scenario::scenario::{Call, CheckType, Eject, Failed};
+use netsplit_scenario::scenario::{Call, CheckType, FailureCondition, OutlierDetection};
 use serde_json::json;
 
 use super::Difference;
@@ -27,31 +27,32 @@ pub(super) const EJECTION_DIFFERENCES: &[Difference] = &[
 ];
 
 /// The failures that both products count as gateway errors.
-const GATEWAY_FAILURES: [Failed; 8] = [
-    Failed::Rejected,
-    Failed::Refused,
-    Failed::Timeout,
-    Failed::Deposed,
-    Failed::Unavailable,
-    Failed::BadGateway,
-    Failed::ServiceUnavailable,
-    Failed::GatewayTimeout,
+const GATEWAY_FAILURES: [FailureCondition; 8] = [
+    FailureCondition::Rejected,
+    FailureCondition::Refused,
+    FailureCondition::Timeout,
+    FailureCondition::Deposed,
+    FailureCondition::Unavailable,
+    FailureCondition::BadGateway,
+    FailureCondition::ServiceUnavailable,
+    FailureCondition::GatewayTimeout,
 ];
 
-fn counts_other_failures(eject: &Eject) -> bool {
-    let is_supported =
-        |failure: &Failed| GATEWAY_FAILURES.contains(failure) || *failure == Failed::Error;
+fn counts_other_failures(eject: &OutlierDetection) -> bool {
+    let is_supported = |failure: &FailureCondition| {
+        GATEWAY_FAILURES.contains(failure) || *failure == FailureCondition::Error
+    };
     !eject.on.iter().all(is_supported)
         || !GATEWAY_FAILURES.iter().all(|failure| eject.on.contains(failure))
 }
 
 /// Whether outlier detection counts HTTP 500 as a failure, in addition to gateway errors.
-pub(super) fn counts_http_500(eject: &Eject) -> bool {
-    eject.on.contains(&Failed::Error)
+pub(super) fn counts_http_500(eject: &OutlierDetection) -> bool {
+    eject.on.contains(&FailureCondition::Error)
 }
 
 /// The panic threshold in percent, and its source.
-pub(super) fn panic_threshold(eject: &Eject) -> (f64, &'static str) {
+pub(super) fn panic_threshold(eject: &OutlierDetection) -> (f64, &'static str) {
     match eject.panic {
         Some(threshold) => (percent(threshold), "eject.panic"),
         None => (1.0, "panic mode starts only when every instance is ejected"),
@@ -59,7 +60,7 @@ pub(super) fn panic_threshold(eject: &Eject) -> (f64, &'static str) {
 }
 
 /// The interval between outlier detection sweeps, and the policy that it comes from.
-pub(super) fn sweep_interval(eject: &Eject) -> (Span, &'static str) {
+pub(super) fn sweep_interval(eject: &OutlierDetection) -> (Span, &'static str) {
     match eject.interval {
         Some(interval) => (interval, "eject.interval"),
         None => (expiry_interval(eject.lasts.min(eject.longest)), EXPIRY_COMMENT),
@@ -108,7 +109,7 @@ pub(super) fn health_checks(call: &Call) -> Yaml {
     checks.collect()
 }
 
-fn ejection_config(eject: &Eject) -> Map {
+fn ejection_config(eject: &OutlierDetection) -> Map {
     let threshold = if counts_http_500(eject) {
         Map::default().with_comment("consecutive_5xx", eject.failures, "eject.failures")
     } else {

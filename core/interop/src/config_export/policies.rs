@@ -5,8 +5,8 @@ use std::iter;
 
 use netsplit_base::params::Field;
 use netsplit_base::time::{SECOND, Span};
-use netsplit_scenario::policies::breaker::params::Counted;
-use netsplit_scenario::scenario::{Call, Failed, Growth, Limit, Retry, Scenario};
+use netsplit_scenario::policies::breaker::params::BreakerUnit;
+use netsplit_scenario::scenario::{Call, FailureCondition, Growth, Limit, Retry, Scenario};
 
 use crate::product_keys;
 
@@ -120,7 +120,7 @@ fn unique_name(name: &str, used_names: &mut BTreeSet<String>) -> String {
 
 /// True if the circuit breaker wraps the retries.
 pub(super) fn breaker_counts_calls(call: &Call) -> bool {
-    call.breaker.as_ref().is_some_and(|breaker| breaker.counts == Counted::Calls)
+    call.breaker.as_ref().is_some_and(|breaker| breaker.counts == BreakerUnit::Calls)
 }
 
 /// True if failed attempts are retried.
@@ -135,13 +135,19 @@ pub(super) fn has_exponential_backoff(call: &Call) -> bool {
 
 /// True if rejections by the caller's own breaker, bulkhead or pool are retried.
 pub(super) fn retries_local_rejections(call: &Call) -> bool {
-    let local_rejections = [Failed::BreakerOpen, Failed::BulkheadFull, Failed::NoConnection];
+    let local_rejections = [
+        FailureCondition::BreakerOpen,
+        FailureCondition::BulkheadFull,
+        FailureCondition::NoConnection,
+    ];
     is_retried(call) && local_rejections.iter().any(|failure| call.retry.on.contains(failure))
 }
 
 /// True if a retry honours the `Retry-After` of a rate-limited response.
 pub(super) fn honours_retry_after(call: &Call) -> bool {
-    is_retried(call) && call.retry.retry_after && call.retry.on.contains(&Failed::TooManyRequests)
+    is_retried(call)
+        && call.retry.retry_after
+        && call.retry.on.contains(&FailureCondition::TooManyRequests)
 }
 
 /// True if the circuit breaker counts slow calls.
@@ -188,27 +194,27 @@ pub(super) fn retryable_statuses(call: &Call) -> Vec<u16> {
 }
 
 /// The HTTP status of a failure; `None` if there is no response.
-fn http_status(failure: Failed) -> Option<u16> {
+fn http_status(failure: FailureCondition) -> Option<u16> {
     match failure {
-        Failed::BadRequest => Some(400),
-        Failed::Unauthorized => Some(401),
-        Failed::Forbidden => Some(403),
-        Failed::NotFound => Some(404),
-        Failed::Conflict => Some(409),
-        Failed::TooManyRequests => Some(429),
-        Failed::Error => Some(500),
-        Failed::BadGateway => Some(502),
-        Failed::Rejected
-        | Failed::NotLeader
-        | Failed::Deposed
-        | Failed::Unavailable
-        | Failed::ServiceUnavailable => Some(503),
-        Failed::GatewayTimeout => Some(504),
-        Failed::Refused
-        | Failed::Timeout
-        | Failed::BreakerOpen
-        | Failed::BulkheadFull
-        | Failed::NoConnection => None,
+        FailureCondition::BadRequest => Some(400),
+        FailureCondition::Unauthorized => Some(401),
+        FailureCondition::Forbidden => Some(403),
+        FailureCondition::NotFound => Some(404),
+        FailureCondition::Conflict => Some(409),
+        FailureCondition::TooManyRequests => Some(429),
+        FailureCondition::Error => Some(500),
+        FailureCondition::BadGateway => Some(502),
+        FailureCondition::Rejected
+        | FailureCondition::NotLeader
+        | FailureCondition::Deposed
+        | FailureCondition::Unavailable
+        | FailureCondition::ServiceUnavailable => Some(503),
+        FailureCondition::GatewayTimeout => Some(504),
+        FailureCondition::Refused
+        | FailureCondition::Timeout
+        | FailureCondition::BreakerOpen
+        | FailureCondition::BulkheadFull
+        | FailureCondition::NoConnection => None,
     }
 }
 

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use netsplit_base::time::Span;
 use netsplit_scenario::policies::bulkhead::params::Bulkhead;
-use netsplit_scenario::scenario::{Balance, Call, Failed, Fallback, Jitter, Limit};
+use netsplit_scenario::scenario::{Balance, Call, FailureCondition, Fallback, Jitter, Limit};
 
 use super::policies::{
     CallPolicies, breaker_counts_calls, counts_slow_calls, has_adaptive_limit, has_bulkhead_queue,
@@ -73,7 +73,7 @@ const DIFFERENCES: &[Difference] = &[
         "limit: exported as a token bucket instead of a leaky bucket",
     ),
     (
-        |call| is_retried(call) && call.retry.on.contains(&Failed::NoConnection),
+        |call| is_retried(call) && call.retry.on.contains(&FailureCondition::NoConnection),
         "retry.on: no equivalent for \"no connection\"",
     ),
     (
@@ -256,17 +256,17 @@ fn with_backoff(options: Properties, call: &Call) -> Properties {
 }
 
 /// The failures that Polly sees as exceptions, not responses.
-const EXCEPTIONS: [(Failed, &str); 4] = [
-    (Failed::Refused, "HttpRequestException"),
-    (Failed::Timeout, "TimeoutRejectedException"),
-    (Failed::BreakerOpen, "BrokenCircuitException"),
-    (Failed::BulkheadFull, "RateLimiterRejectedException"),
+const EXCEPTIONS: [(FailureCondition, &str); 4] = [
+    (FailureCondition::Refused, "HttpRequestException"),
+    (FailureCondition::Timeout, "TimeoutRejectedException"),
+    (FailureCondition::BreakerOpen, "BrokenCircuitException"),
+    (FailureCondition::BulkheadFull, "RateLimiterRejectedException"),
 ];
 
 /// The C# predicate that selects the retryable failures.
 fn retry_predicate(call: &Call) -> String {
     let exceptions = EXCEPTIONS.iter().filter(|(failure, _)| call.retry.on.contains(failure));
-    let handle_clause = |(_, name): &(Failed, &str)| format!(".Handle<{name}>()");
+    let handle_clause = |(_, name): &(FailureCondition, &str)| format!(".Handle<{name}>()");
     let exception_clauses: String = exceptions.map(handle_clause).collect();
     let statuses: Vec<_> = retryable_statuses(call).iter().map(u16::to_string).collect();
     let status_clause = match statuses.join(" or ") {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use netsplit_base::params::Field;
-use netsplit_model::presets;
+use netsplit_labs::presets;
 use netsplit_scenario::scenario::{Call, Document};
 use serde_json::{Map, Value, json};
 use yaml_rust2::{Yaml, YamlLoader};

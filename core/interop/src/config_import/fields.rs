@@ -2,7 +2,7 @@
 
 use netsplit_base::params::{Ratio, shorten};
 use netsplit_base::time::Span;
-use netsplit_scenario::scenario::Failed;
+use netsplit_scenario::scenario::FailureCondition;
 use serde_json::{Map, Value};
 
 use super::directive::child_path;
@@ -162,7 +162,7 @@ impl CallJson {
 
     /// Sets a list of failures, deduplicated and in declaration order.
     pub(super) fn set_failures(&mut self, path: &str, words: &[&str]) {
-        let known_failures = Failed::WORDS.iter().filter(|word| words.contains(word));
+        let known_failures = FailureCondition::WORDS.iter().filter(|word| words.contains(word));
         let list: Value = known_failures.map(|word| Value::from(*word)).collect();
         self.set(path, Some(list));
     }

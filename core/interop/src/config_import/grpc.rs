@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::{Ratio, shorten};
 use netsplit_base::time::Span;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::{InputError, ambiguous};
 use serde_json::Value;
 
 use super::ImportOptions;

@@ -14,7 +14,7 @@ use crate::product_keys;
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Merge {
-    /// The `(path, value)` assignments that perform the merge. Apply them with [`netsplit_model::scenario::change`].
+    /// The `(path, value)` assignments that perform the merge. Apply them with [`netsplit_scenario::editing::change`].
     pub settings: Vec<(String, String)>,
     /// Notes for the user: how the imported policies were adapted to the call, then which existing values were kept.
     pub notes: Vec<String>,

@@ -4,8 +4,7 @@
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::yaml;
+use netsplit_formats::input::{InputError, yaml};
 use serde_json::Value;
 
 use super::fields::{Fields, Notes, is_same_key, parse_number};

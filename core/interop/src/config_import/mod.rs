@@ -26,7 +26,7 @@ mod tests;
 use std::collections::BTreeMap;
 
 use netsplit_base::params::{Field, Issues, Path, join_names, shorten};
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::ambiguous;
 use netsplit_scenario::scenario::Call;
 use serde_json::Value;
 
@@ -227,7 +227,7 @@ fn remove_at_path(value: &mut Value, path: &str) -> bool {
 }
 
 impl Import {
-    /// Returns the assignments that apply the imported policies to `call`. Pass them to [`netsplit_model::scenario::change`].
+    /// Returns the assignments that apply the imported policies to `call`. Pass them to [`netsplit_scenario::editing::change`].
     ///
     /// The entry of `policies` is looked up by the call's name, then by the callee's name. If neither matches and there is only one
     /// entry, that entry is used. Each assignment replaces a whole policy, such as `retry`; to keep existing values, use

@@ -5,8 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::shorten;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::{InputError, ambiguous};
 use serde_json::Value;
 
 use super::fields::{CallJson, Notes};

@@ -21,7 +21,7 @@
 //! let reading = read(table.as_bytes(), &LatencyOptions::default())?;
 //! let distribution = reading.measured.distribution();
 //! assert_eq!(distribution.to_string(), "quantiles(0%: 20ms, 50%: 30ms, 100%: 50ms)");
-//! # Ok::<(), netsplit_interop::input::InputError>(())
+//! # Ok::<(), netsplit_formats::input::InputError>(())
 //! ```
 
 mod fit;

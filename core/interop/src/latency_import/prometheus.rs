@@ -2,12 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::shorten;
+use netsplit_base::params::{counted, shorten};
 use netsplit_base::time::Span;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::{InputError, ambiguous};
 
-use super::fit::{ExtractedLatencies, counted, quoted_label};
+use super::fit::{ExtractedLatencies, quoted_label};
 use super::names::TokenizedName;
 use super::request::{ImportRequest, ambiguous_unit_error, exactly_one, not_found_error};
 use super::stream::Input;

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::{InputError, ambiguous};
 
 use super::LatencyOptions;
 use super::values::MILLISECOND;

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use hdrhistogram::Histogram;
-use netsplit_base::params::shorten;
+use netsplit_base::params::{counted, shorten};
 use netsplit_base::time::Span;
 use netsplit_formats::input::InputError;
 
-use super::fit::{ExtractedLatencies, Point, check_range, counted, quoted_label};
+use super::fit::{ExtractedLatencies, Point, check_range, quoted_label};
 use super::request::{ResolvedUnit, not_found_error};
 use super::values::{HOUR, RawLatency};
 

@@ -25,7 +25,7 @@ mod accuracy;
 mod draft;
 mod fit;
 mod gzip;
-pub(crate) mod manifests;
+pub mod manifests;
 mod notes;
 mod recorded;
 mod report;

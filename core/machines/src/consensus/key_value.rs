@@ -9,7 +9,7 @@
 //!
 //! Compare-and-set makes the store a universal object (it can solve consensus); see Herlihy 1991, "Wait-free synchronization".
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::StateMachine;
 

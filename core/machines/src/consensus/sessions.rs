@@ -1,6 +1,6 @@
 //! Client sessions, which deduplicate retried commands.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::StateMachine;
 use super::shared_map::SharedMap;

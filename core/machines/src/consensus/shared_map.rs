@@ -67,7 +67,7 @@ fn digit(key: u64, level: u32) -> usize {
 #[cfg(feature = "serde")]
 mod serialization {
     use super::{Node, SharedMap};
-    use netsplit_base::internal::SortedMap;
+    use netsplit_base::collections::SortedMap;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
     impl<V: Serialize> Serialize for SharedMap<V> {

@@ -13,7 +13,7 @@
 //!
 //! Source: Ongaro 2014 (dissertation), section 6.4.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use std::collections::VecDeque;
 
 /// A read that waits until a quorum confirms the leader's leadership.

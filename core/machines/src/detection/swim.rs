@@ -1,6 +1,6 @@
 //! The SWIM membership protocol.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{Draw, mix64};
 use netsplit_base::time::{Instant, Span};
 

@@ -1,6 +1,6 @@
 //! Event sourcing with snapshots.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 
 /// A domain event that changes an entity's balance.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -1,6 +1,6 @@
 //! Consumer groups and rebalancing.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 
 /// The rebalance protocol of a consumer group.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -1,6 +1,6 @@
 //! Event-driven reservations.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 
 /// The numeric event type that triggers a [`Transition`].
 pub type EventType = u8;

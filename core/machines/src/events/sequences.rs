@@ -1,6 +1,6 @@
 //! Per-entity sequence numbers.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 /// Assigns sequence numbers to each entity's events, from 1, in the order in which brokers accept them.
 ///

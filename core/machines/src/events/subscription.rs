@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Span;
 
 /// Delivery settings of a [`Subscription`]: ordering, concurrency and redelivery.
@@ -245,7 +245,6 @@ impl Subscription {
     }
 
     /// Returns whether the fetch batch of an in-flight event has an earlier event, and whether it has a later event.
-    #[doc(hidden)]
     pub fn batch_neighbours(&self, event: u32, key: u32) -> (bool, bool) {
         let lane = &self.lanes[self.lane(key) as usize];
         let is_current = lane.last_delivered == event;

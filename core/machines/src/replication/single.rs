@@ -1,6 +1,6 @@
 //! An unreplicated store.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 /// A write-ahead log (WAL) record: one write to one key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -205,13 +205,11 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     }
 
     /// Records a failed connection attempt without a backoff.
-    #[doc(hidden)]
     pub fn abort_opening(&mut self) {
         self.opening_count = self.opening_count.saturating_sub(1);
     }
 
     /// Removes the call that has waited longest, unless more connections are being opened than calls wait.
-    #[doc(hidden)]
     pub fn take_oldest(&mut self) -> Option<T> {
         (self.waiting() >= self.opening_count).then(|| self.waiters.pop_front())?
     }

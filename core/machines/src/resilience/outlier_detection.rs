@@ -128,7 +128,6 @@ impl OutlierDetection {
 
     /// Excludes the `unlisted` processes (sorted ascending), which are not in the endpoint list. Their ejections end, and percentages count only the
     /// listed processes.
-    #[doc(hidden)]
     pub fn set_unlisted(&mut self, unlisted: &[u32]) {
         self.listed_count = (self.histories.len() - unlisted.len()) as u32;
         self.ejected.retain(|process| unlisted.binary_search(process).is_err());

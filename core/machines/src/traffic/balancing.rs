@@ -3,7 +3,7 @@
 mod hashing;
 mod weighted;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::Draw;
 
 use super::minima::MinTree;
@@ -155,14 +155,12 @@ impl LoadBalancer {
     }
 
     /// The ID of the backend that is known to be the leader.
-    #[doc(hidden)]
     #[inline]
     pub fn leader(&self) -> Option<u32> {
         Some(self.first_backend + self.known_leader?)
     }
 
     /// Records that the backend with ID `process` is unreachable or does not lead.
-    #[doc(hidden)]
     pub fn distrust(&mut self, process: u32) {
         let process = process - self.first_backend;
         self.known_leader = self.known_leader.filter(|&leader| leader != process);

@@ -1,6 +1,6 @@
 //! An LRU cache with stampede protection.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::ln;
 use netsplit_base::time::{Instant, Span};
 

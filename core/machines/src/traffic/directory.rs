@@ -1,6 +1,6 @@
 //! The shard directory and live key migration.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use std::collections::VecDeque;
 
 /// The migration of one key. `from` equals `to` if the key no longer needs to move.

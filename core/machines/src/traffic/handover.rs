@@ -1,6 +1,6 @@
 //! Key migration with several routers.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 
 use super::Migration;
 

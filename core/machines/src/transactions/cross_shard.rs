@@ -18,7 +18,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 
 use super::locks::{LockMode, LockResult, Locks};
 

@@ -13,7 +13,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 
 /// How to handle a duplicate that arrives while the original attempt is still running.

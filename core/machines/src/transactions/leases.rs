@@ -16,7 +16,7 @@
 //! Sources: Gray and Cheriton 1989, "Leases"; Burrows 2006, "The Chubby lock service", section 2.4 (sequencers); Kleppmann
 //! 2016, "How to do distributed locking" (fencing).
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use std::collections::VecDeque;
 
 /// A granted lock with its fencing token. `T` identifies an owner.

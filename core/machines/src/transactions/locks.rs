@@ -13,7 +13,7 @@
 //! waiters wait for the head. As a result, the head can be a deadlock victim even if it holds no lock, and a waiter's deadlock timeout restarts when
 //! it becomes the head.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use std::collections::VecDeque;
 
 /// How a lock is held.

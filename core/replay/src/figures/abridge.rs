@@ -1,6 +1,6 @@
 //! Detail follows the story of a design: its path and its changes say everything, and the rest may be compact.
 
-use netsplit_scenario::internal::Phrase;
+use netsplit_scenario::scenario::phrase::Phrase;
 
 use super::architecture::blueprint::label_text;
 use super::architecture::conditions::summarise_faults;

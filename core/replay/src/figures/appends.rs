@@ -4,10 +4,10 @@ use std::ops::Range;
 
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{MessageKind, Observed};
+use netsplit_engine::write_values::writer_of;
 
 use super::consensus::message_label;
 use super::cursor::Focus;

@@ -9,15 +9,17 @@ pub(super) mod violation;
 use std::sync::OnceLock;
 
 use netsplit_base::sort;
+use netsplit_base::status::Status;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
-use netsplit_scenario::internal::cause::words::{self, Extent, Site, callouts};
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Place, VacantPeriod, vacancies};
-use netsplit_scenario::internal::sentence::sentence;
+use netsplit_engine::vocabulary::{HealthChange, Observed};
+use netsplit_scenario::cause::words::{self, Extent, Site, callouts};
+use netsplit_scenario::cause::{Cause, Delay, Harm, Place};
+use netsplit_scenario::sentence;
+use netsplit_scenario::stores::leadership::vacancies::{VacantPeriod, vacancies};
 
 use super::architecture::highlight::Highlight;
 use super::cursor::{Cursor, playback_second};

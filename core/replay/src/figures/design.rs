@@ -1,8 +1,8 @@
 //! What a drawing of a design adds to its cards and wires: roles, replicas, saga steps and policies.
 
-#![expect(missing_docs, reason = "no API; a field without a comment says what it is")]
+#![expect(missing_docs, reason = "a field without a comment says what it is")]
 
-use netsplit_scenario::internal::Phrase;
+use netsplit_scenario::scenario::phrase::Phrase;
 use serde::{Deserialize, Serialize};
 
 use super::Figure;
@@ -10,7 +10,7 @@ use super::architecture::blueprint::{DesignPart, LabelChange, label_text};
 use super::drawing::{Card, Drawing, Label, Style, Wire};
 
 /// A node with more replicas than this has a chip for each, and a row only for the exceptions.
-pub const MAX_REPLICA_ROWS: usize = 5;
+pub(crate) const MAX_REPLICA_ROWS: usize = 5;
 
 /// A card states its utilisation above this ratio.
 pub(super) const HIGH_UTILISATION: f64 = 0.8;

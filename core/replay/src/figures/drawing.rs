@@ -2,24 +2,24 @@
 //!
 //! Each figure family describes its content in these terms, and `netsplit-picture` lays it out for a given size.
 
-#![expect(missing_docs, reason = "no API; a field without a comment says what it is")]
+#![expect(missing_docs, reason = "a field without a comment says what it is")]
 
 use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
-use netsplit_engine::vocabulary::Status;
 use serde::{Deserialize, Serialize};
 
-pub use super::axis::Axis;
-pub use super::beats::{Mark, Prominence};
+use super::axis::Axis;
+use super::beats::{Mark, Prominence};
 use super::causes::CauseKey;
 use super::consensus::outage_label;
 use super::cursor::Focus;
 use super::design::{CallDesign, DesignView, NodeDesign};
 use super::example::{Example, Partner};
 use super::history::ProcessState;
-pub use super::message::{Delivery, Message};
-pub use super::tags::Tag;
-pub use super::time_map::TimeMap;
+pub(crate) use super::message::Message;
+pub(crate) use super::tags::Tag;
+use super::time_map::TimeMap;
 
 /// A semantic style, which selects a colour and a symbol.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -452,7 +452,7 @@ pub struct Arrow {
 impl Arrow {
     /// Identifies the message of the run that the arrow stands for.
     #[must_use]
-    pub fn carrying(mut self, message: Message) -> Self {
+    pub(crate) fn carrying(mut self, message: Message) -> Self {
         self.message = Some(message);
         self
     }

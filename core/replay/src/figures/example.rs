@@ -6,9 +6,9 @@ use std::fmt;
 
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::verb_id;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::stable_ids::verb_id;
 use serde::{Deserialize, Serialize};
 
 use super::Source;

@@ -1,9 +1,10 @@
 //! What each process and link did over a run, from one pass over the trace.
 
+use netsplit_base::status::Status;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, TraceEvent};
-use netsplit_engine::vocabulary::{MessageKind, ReplicaRole, ReportName, Status};
+use netsplit_engine::vocabulary::{MessageKind, ReplicaRole, ReportName};
 
 use super::cursor::{Cursor, playback_second};
 use crate::replay::spares::is_rollout_target;

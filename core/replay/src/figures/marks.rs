@@ -1,12 +1,13 @@
 //! Marks for the faults and settings that a figure would not otherwise show: wrong clocks, slow disks, impaired links and invisible policies.
 
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::PlannedFault;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_machines::traffic::QueueDiscipline;
-use netsplit_scenario::internal::{MESSAGE_LOSS, is_custom_design};
+use netsplit_scenario::assumptions::custom_document;
+use netsplit_scenario::scenario::fault_sentence::MESSAGE_LOSS;
 
 use super::drawing::{Drawing, Tag};
 
@@ -23,7 +24,7 @@ struct Marks<'a> {
 pub(super) fn add(moment: &RunSnapshot<'_>, drawing: &Drawing, tags: &mut Vec<Tag>) {
     let mut marks = Marks { moment, drawing, tags };
     marks.add_faults();
-    if !drawing.cells.is_empty() && !is_custom_design(moment.plan) {
+    if !drawing.cells.is_empty() && custom_document(moment.plan).is_none() {
         // The labels of a user's design name its policies.
         marks.add_policies();
     }

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::MESSAGE_LOSS;
+use netsplit_scenario::scenario::fault_sentence::MESSAGE_LOSS;
 use serde::{Deserialize, Serialize};
 
 use super::cursor::Focus;
@@ -69,7 +69,7 @@ impl Message {
 
     /// Adds a sentence on what the message achieves if it arrives.
     #[must_use]
-    pub fn meaning(mut self, sentence: impl AsRef<str>) -> Self {
+    pub(crate) fn meaning(mut self, sentence: impl AsRef<str>) -> Self {
         sentence.as_ref().clone_into(&mut self.meaning);
         self
     }

@@ -3,35 +3,35 @@
 //! A figure is derived from the plan and the recording, so any scenario that has the mechanism gets it. Its id is
 //! `family:subject`, where the subject is a node or a call: `consensus:db`, `queue:users->app`.
 
-pub(crate) mod abridge;
+pub mod abridge;
 mod appends;
-pub(crate) mod architecture;
-mod axis;
-pub(crate) mod beats;
-pub(crate) mod causes;
+pub mod architecture;
+pub mod axis;
+pub mod beats;
+pub mod causes;
 pub mod consensus;
-pub(crate) mod continuity;
-pub(crate) mod cursor;
-pub(crate) mod design;
-pub(crate) mod drawing;
-pub(crate) mod episode;
-pub(crate) mod example;
+pub mod continuity;
+pub mod cursor;
+pub mod design;
+pub mod drawing;
+pub mod episode;
+pub mod example;
 mod harmless;
 mod history;
 pub mod log;
 mod marks;
-mod message;
-pub(crate) mod opening;
+pub mod message;
+pub mod opening;
 pub mod queue;
 pub mod replicas;
 pub mod request;
 pub mod ring;
 mod scale;
-pub(crate) mod system;
-mod tags;
-pub(crate) mod time_map;
+pub mod system;
+pub mod tags;
+pub mod time_map;
 mod timeline;
-pub(crate) mod traffic;
+pub mod traffic;
 pub mod transaction;
 mod transmissions;
 
@@ -42,7 +42,6 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
-pub use netsplit_scenario::internal::DIAGRAM;
 use serde::{Deserialize, Serialize};
 
 use cursor::{Cursor, Focus, Query};

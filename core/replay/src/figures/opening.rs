@@ -1,8 +1,8 @@
 //! The figure that a scenario opens with.
 
-use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::{DIAGRAM, Document};
 
-use super::{DIAGRAM, system};
+use super::system;
 
 /// The system figure follows requests, which takes too long in a larger system.
 const MAX_NODES: usize = 60;

@@ -4,7 +4,8 @@ use netsplit_base::time::Instant;
 use netsplit_base::topology::Topology;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::RunSnapshot;
-use netsplit_scenario::internal::{PartSetting, PartSlider, raised_sliders};
+use netsplit_scenario::assumptions::raised_sliders;
+use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
 use serde::{Deserialize, Serialize};
 
 use super::drawing::{Card, Drawing, Emphasis, Style, Wire};

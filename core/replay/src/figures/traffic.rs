@@ -10,7 +10,7 @@ use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::MessageKind;
-use netsplit_scenario::internal::MESSAGE_LOSS;
+use netsplit_scenario::scenario::fault_sentence::MESSAGE_LOSS;
 
 use super::axis::Axis;
 use super::cursor::Focus;

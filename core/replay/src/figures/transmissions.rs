@@ -2,8 +2,8 @@
 
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::message_name;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::message_names::message_name;
 use netsplit_engine::recording::Entry;
 
 use super::consensus::message_label;

@@ -29,7 +29,9 @@ pub fn of_process(condition: &ProcessCondition) -> Vec<Impairment> {
 /// The combined condition of a route's links.
 #[derive(Clone, Default)]
 pub struct RouteLinks {
+    /// The number of links.
     pub all: u32,
+    /// The number of partitioned links.
     pub cut: u32,
     /// The highest added latency of any link.
     pub extra: Span,

@@ -3,11 +3,12 @@
 use std::iter;
 
 use netsplit_base::panel::{EventKind, LogFilter, LogLine};
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::message_name;
 use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::message_names::message_name;
 use netsplit_engine::recording::{Entry, Observation, Recording, TraceEvent};
-use netsplit_engine::vocabulary::{NO_REQUEST, Status};
+use netsplit_engine::vocabulary::NO_REQUEST;
 
 use super::Replay;
 use netsplit_scenario::evaluation;

@@ -3,10 +3,8 @@
 //! Keyframes every few thousand entries make seeking cheap; the entries after a keyframe are applied one by one. They are made only
 //! up to the latest instant that has been asked for.
 
-#[doc(hidden)]
-pub(crate) mod impairment;
+pub mod impairment;
 mod log;
-#[doc(hidden)]
 pub mod narration;
 pub(crate) mod retries;
 pub(crate) mod spares;
@@ -87,7 +85,8 @@ impl Replay {
         Self::new(plan.clone(), recording.clone()).frame(at)
     }
 
-    pub(crate) fn first_picture(
+    /// The frame and the figure of a run that may be unfinished, from one pass over its recording.
+    pub fn first_picture(
         plan: &Arc<Plan>,
         recording: &Arc<Recording>,
         at: Instant,
@@ -149,30 +148,35 @@ impl Replay {
         self.with_moment(at, |moment| self.figures.body(id, moment))
     }
 
-    pub(crate) fn figure_for(&self, query: &Query, at: Instant) -> Option<Figure> {
+    /// The figure that a query asks for; `None` if the run lacks it.
+    pub fn figure_for(&self, query: &Query, at: Instant) -> Option<Figure> {
         let causes = self.request_causes.get().map(Arc::as_ref);
         let drawn = self.figures.drawn_time(query, (&self.plan, &self.recording), at);
         let figure = self.with_moment(drawn, |moment| self.figures.at(query, moment, causes))?;
         Some(if drawn == at { figure } else { figure.standing_for(at) })
     }
 
-    pub(crate) fn set_causes(&self, summary: &Summary, measure: &dyn Fn() -> Vec<RequestCause>) {
+    /// Gives the replay the failed checks and the causes that its figures may name, unless it has them already.
+    pub fn set_causes(&self, summary: &Summary, measure: &dyn Fn() -> Vec<RequestCause>) {
         self.request_causes.get_or_init(|| {
             Arc::new(CauseIndex::new(&self.plan, &self.recording, summary, measure()))
         });
     }
 
-    pub(crate) fn set_highlight(&self, highlight: &Highlight) {
+    /// Gives the replay the diagnosis that its figures show, unless it has one already. This must follow [`Self::set_causes`].
+    pub fn set_highlight(&self, highlight: &Highlight) {
         if let Some(causes) = self.request_causes.get() {
             causes.highlight.get_or_init(|| highlight.clone());
         }
     }
 
-    pub(crate) fn episode(&self, id: &str, focus: Focus) -> Option<Episode> {
+    /// The playback schedule with which the figure `id` shows `focus`; `None` if the figure cannot draw it.
+    pub fn episode(&self, id: &str, focus: Focus) -> Option<Episode> {
         self.figures.episode(id, (&self.plan, &self.recording), focus)
     }
 
-    pub(crate) fn occurrence(&self, id: &str, example: Example) -> Option<Occurrence> {
+    /// An example as the figure `id` shows it in this run; `None` if the run lacks that figure.
+    pub fn occurrence(&self, id: &str, example: Example) -> Option<Occurrence> {
         self.figures.occurrence(id, (&self.plan, &self.recording), example)
     }
 

@@ -1,10 +1,10 @@
 //! Identifies spare processes: processes that a crash fault at time zero keeps from starting.
 
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::{FaultSchedule, Plan};
-use netsplit_engine::vocabulary::Status;
 
 /// True while a crash at time zero keeps a process from starting.
 pub(crate) fn is_unstarted(moment: &RunSnapshot<'_>, process: u32) -> bool {

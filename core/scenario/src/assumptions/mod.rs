@@ -6,10 +6,10 @@ mod capacity;
 
 use std::sync::Arc;
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::join_names;
 use netsplit_base::summary::{CheckOutcome, Metric, ObjectiveResult};
-pub use netsplit_engine::internal::Assumptions;
+use netsplit_engine::plan::Assumptions;
 use netsplit_engine::plan::{Plan, Slo, Source};
 
 use crate::node_kinds;
@@ -66,7 +66,7 @@ pub fn is_cost(id: &str) -> bool {
 }
 
 /// Returns the document that `plan` was built from. Returns `None` for a lab, whose defaults are deliberate, and for a plan built in code.
-pub(crate) fn document_of(plan: &Plan) -> Option<&Document> {
+pub fn custom_document(plan: &Plan) -> Option<&Document> {
     source_document(plan).filter(|_| !plan.source.is_lab)
 }
 
@@ -75,7 +75,7 @@ fn source_document(plan: &Plan) -> Option<&Document> {
 }
 
 /// The sliders of single parts that are above zero, with their values.
-pub(crate) fn raised_sliders(plan: &Plan) -> Vec<(PartSlider, f64)> {
+pub fn raised_sliders(plan: &Plan) -> Vec<(PartSlider, f64)> {
     source_document(plan).map(fault_values).map(PartSlider::raised).unwrap_or_default()
 }
 

@@ -11,7 +11,7 @@ pub use family::{Family, is_latency};
 pub use harm::Harm;
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::settings_at;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::plan::{Plan, Shape};
 use netsplit_engine::vocabulary::{NO_REQUEST, Outcome};
 use netsplit_machines::resilience::BreakerSettings;

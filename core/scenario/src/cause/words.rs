@@ -9,7 +9,7 @@ mod states;
 use netsplit_engine::vocabulary::Outcome;
 
 use super::{Delay, Harm, Mechanism, Vacancy};
-use crate::internal_sentence as sentence;
+use crate::sentence;
 use crate::sentence::{HAS, Sentence, verb};
 pub use site::{Extent, Site};
 pub use states::{is_known, lost_quorum, state};

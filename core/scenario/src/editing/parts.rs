@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::slice::from_ref;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::{Issue, Issues, join_names, shorten, unknown};
 use netsplit_engine::plan::{Shape, Sides, links_between};
 use serde_json::Value;

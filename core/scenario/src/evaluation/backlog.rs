@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::summary::Chart;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;

@@ -44,7 +44,7 @@ pub fn binomial_test_rejects(trials: u64, events: u64, ratio: f64, alpha: f64) -
 }
 
 /// True if `misses` among `requests` rule out a true miss ratio of `ratio` or more, with 95 % confidence.
-pub fn excludes(requests: u64, misses: u64, ratio: f64) -> bool {
+pub(crate) fn excludes(requests: u64, misses: u64, ratio: f64) -> bool {
     binomial_test_rejects(requests, misses, ratio, ALPHA)
 }
 

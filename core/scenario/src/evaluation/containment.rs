@@ -6,12 +6,12 @@
 use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::exhausted_periods;
 use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::PlannedFault;
+use netsplit_engine::recording::exhaustion::exhausted_periods;
 
 use super::fault_free::{FaultFreeRun, Rerun};
-use crate::assumptions::document_of;
+use crate::assumptions::custom_document;
 use crate::scenario::FaultKind;
 
 /// A replica is exhausted once all its threads have been busy for this long.
@@ -70,7 +70,7 @@ fn own_part(
             && target.processes.iter().any(|process| shape.processes().contains(process))
     });
     let changes_node = || {
-        let scenario = document_of(facts.plan).and_then(|document| document.scenario().ok());
+        let scenario = custom_document(facts.plan).and_then(|document| document.scenario().ok());
         let written =
             scenario.as_ref().and_then(|scenario| scenario.faults.get(fault.origin as usize));
         matches!(written.map(|fault| &fault.kind), Some(FaultKind::Set(set)) if set.path.split('.').take(2).eq(["nodes", &shape.name]))

@@ -2,6 +2,7 @@
 
 use netsplit_base::panel::{Badge, Mark, Tone};
 use netsplit_base::params::Path;
+use netsplit_base::status::Status;
 use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -11,7 +12,7 @@ use netsplit_engine::observer::{
 };
 use netsplit_engine::plan::{DeploymentPlan, Notice, Plan};
 use netsplit_engine::recording::{Observation, Recording};
-use netsplit_engine::vocabulary::{DeploymentChange, Observed, ReportName, Status};
+use netsplit_engine::vocabulary::{DeploymentChange, Observed, ReportName};
 
 use super::replica_counts::{ReplicaCounts, StepSeries};
 use crate::censoring::censoring_time;

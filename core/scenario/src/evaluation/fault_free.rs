@@ -4,8 +4,8 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use netsplit_base::time::{Instant, SECOND, Span};
-use netsplit_engine::internal::injected_faults;
 use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
+use netsplit_engine::plan::sliders::injected_faults;
 use netsplit_engine::plan::{Change, FaultLabel, Plan, PlannedFault};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;

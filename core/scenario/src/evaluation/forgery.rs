@@ -1,6 +1,6 @@
 //! Counts the forged requests that were executed, and reports the first execution.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::summary::{Evidence, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{

@@ -2,7 +2,8 @@
 //!
 //! A metric joins the list by declaring its [`Damage`] in `results`. Its occurrences are the parts of its [`Harm`].
 
-use netsplit_base::internal::{SortedMap, split_metric_id};
+use netsplit_base::collections::SortedMap;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
@@ -52,7 +53,7 @@ pub struct Occurrence {
 
 /// One harm to one victim.
 #[derive(Clone, Debug)]
-pub struct Suffering {
+pub struct VictimHarm {
     /// The id of the metric that counts it; `None` for failed `async` calls.
     pub metric: Option<&'static str>,
     /// What happens to the work.
@@ -69,7 +70,7 @@ pub struct Flow {
     /// The requests or events of the whole run, by their start.
     pub work: Vec<Work>,
     /// The harms that occur at least once.
-    pub harms: Vec<Suffering>,
+    pub harms: Vec<VictimHarm>,
 }
 
 /// The harms of a run. It is empty if the run was sampled.
@@ -175,13 +176,13 @@ impl HarmList {
                 let metric = Some(result.id);
                 self.add(
                     Victim::Other,
-                    Suffering { metric, damage, count, occurrences: Vec::new() },
+                    VictimHarm { metric, damage, count, occurrences: Vec::new() },
                 );
             }
         }
         for (victim, occurrences) in by_victim {
             let count = occurrences.len() as u64;
-            self.add(victim, Suffering { metric: Some(result.id), damage, count, occurrences });
+            self.add(victim, VictimHarm { metric: Some(result.id), damage, count, occurrences });
         }
     }
 
@@ -198,12 +199,12 @@ impl HarmList {
             let [from, to] = [ends.from, ends.to]
                 .map(|node| shape.topology.nodes[usize::from(node)].name.clone());
             let harm =
-                Suffering { metric: None, damage: Damage::Lost, count, occurrences: Vec::new() };
+                VictimHarm { metric: None, damage: Damage::Lost, count, occurrences: Vec::new() };
             self.add(Victim::AsyncCalls(from, to), harm);
         }
     }
 
-    fn add(&mut self, victim: Victim, harm: Suffering) {
+    fn add(&mut self, victim: Victim, harm: VictimHarm) {
         if harm.count > 0 {
             self.flows.entry(victim).or_default().harms.push(harm);
         }

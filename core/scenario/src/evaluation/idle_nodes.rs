@@ -1,6 +1,6 @@
 //! The nodes that no call leads to, and the faults that hit only nodes without a request. A pass says nothing about either.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::join_names;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, PlannedFault};

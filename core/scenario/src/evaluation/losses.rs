@@ -1,18 +1,19 @@
 //! Lost acknowledged writes. Each pattern that can lose writes supplies its own detector.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::{Evidence, Polarity};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::{accesses, ordinal_of};
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::{
     CheckResult, Derived, DisplayPriority, EvaluationContext, Loss, MetricDefinition, Observer,
     VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::accesses::accesses;
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
+use netsplit_engine::write_values::ordinal_of;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
 use super::stores::scope;

@@ -1,6 +1,6 @@
 //! Finds the durations that the end of a run has cut off.
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::Metric;
 use netsplit_engine::observer::EvaluationContext;
 

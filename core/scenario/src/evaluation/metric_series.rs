@@ -3,7 +3,7 @@
 //! Only a user's design has them. A request's latency counts when it is sent, so that a line has no gap while every request waits.
 //! An event's latency counts when it is processed. Unfinished work lasts until the end of the run.
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -15,7 +15,7 @@ use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 
 use super::requests::{CompletionCounts, PERCENTILES, Totals};
-use crate::assumptions::document_of;
+use crate::assumptions::custom_document;
 use crate::node_kinds::topics;
 
 pub(super) const METRIC_SERIES: Observer = Observer {
@@ -38,7 +38,7 @@ pub(super) const METRIC_SERIES: Observer = Observer {
             id: "fallback_ratio",
             title: "Fallback rate",
             unit: Unit::Share,
-            applies: |plan| document_of(plan).is_some(),
+            applies: |plan| custom_document(plan).is_some(),
             lines: fallback_lines,
         },
         ChartDefinition {
@@ -85,7 +85,7 @@ fn charted_ids(
     mut defaults: Vec<String>,
     is_charted: &dyn Fn(&str, Option<&str>) -> bool,
 ) -> Vec<String> {
-    if document_of(plan).is_none() {
+    if custom_document(plan).is_none() {
         return Vec::new();
     }
     for (_, slo) in &plan.goals {

@@ -1,6 +1,6 @@
 //! Faults whose targets did not exist while they were active, because an autoscaler or a rollout had not created them or had removed them.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::{Notice, Plan, PlannedFault};
 use netsplit_engine::recording::Recording;

@@ -1,44 +1,42 @@
 //! Computes metrics, charts and verdicts from a recording. It lists every observer: the general ones here, and those of store modes,
 //! node kinds and call policies.
 
-pub(crate) mod accounting;
-pub(crate) mod backlog;
-pub(crate) mod confidence;
+pub mod accounting;
+pub mod backlog;
+pub mod confidence;
 mod containment;
 mod cost;
 mod counts;
-pub(crate) mod defaults;
+pub mod defaults;
 mod deployments;
 pub(crate) mod duplicates;
 mod effects;
-pub(crate) mod fault_free;
+pub mod fault_free;
 mod forgery;
-pub(crate) mod harm_list;
+pub mod harm_list;
 pub(crate) mod harms;
 mod health;
 mod idle_nodes;
-pub(crate) mod incident;
+pub mod incident;
 mod losses;
 mod lower_bounds;
-pub(crate) mod metric_series;
+pub mod metric_series;
 mod missed_faults;
 mod processes;
 mod proportion;
 mod recovery;
 mod replica_counts;
 pub mod requests;
-pub(crate) mod stores;
+pub mod stores;
 mod totals;
 pub(crate) mod unexercised;
-pub(crate) mod warnings;
+pub mod warnings;
 
-#[doc(hidden)]
 pub(crate) use deployments::postponed_replica_notice;
 pub use missed_faults::missed_faults;
 pub(crate) use proportion::InFlightEffect;
-#[doc(hidden)]
 pub use stores::{completion, deciding_history, session_history, users_of};
-pub use totals::{node_summaries, route_summaries};
+pub(crate) use totals::{node_summaries, route_summaries};
 
 use netsplit_base::panel::StateTimeline;
 use netsplit_base::summary::{Chart, Curve, Metric, Verdict};
@@ -65,8 +63,7 @@ const COST_OBSERVERS: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
 const EXACT_WHEN_SAMPLED: [&[Observer]; 2] = [REQUEST_OBSERVERS, COST_OBSERVERS];
 
 /// Every observer (a set of metric, check and chart definitions), in groups and in display order.
-#[doc(hidden)]
-pub const ALL: [&[Observer]; 8] = [
+pub(crate) const ALL: [&[Observer]; 8] = [
     REQUEST_OBSERVERS,
     &[stores::STORES],
     COST_OBSERVERS,
@@ -96,7 +93,7 @@ fn supported_observers(recording: &Recording) -> impl Iterator<Item = &'static O
 
 /// True if the metric or verdict `id` applies to a run, but needs records that sampling has dropped.
 pub(crate) fn needs_all_requests(facts: &EvaluationContext<'_>, id: &str) -> bool {
-    let (id, _) = netsplit_base::internal::split_metric_id(id);
+    let (id, _) = netsplit_base::result_names::split_metric_id(id);
     let metrics = metrics().map(|metric| (metric.id, metric.applies));
     let mut definitions = metrics.chain(verdicts().map(|verdict| (verdict.id, verdict.applies)));
     let mut exact_metrics = REQUEST_OBSERVERS.iter().flat_map(|observer| observer.metrics);
@@ -189,7 +186,7 @@ pub fn charts(facts: &EvaluationContext<'_>, is_asked: &dyn Fn(&str) -> bool) ->
 }
 
 /// Computes the curves of a run: plots whose x axis is not simulated time, such as read freshness.
-pub fn curves(facts: &EvaluationContext<'_>) -> Vec<Curve> {
+pub(crate) fn curves(facts: &EvaluationContext<'_>) -> Vec<Curve> {
     let curves = supported_observers(facts.recording).flat_map(|observer| observer.curves);
     let mut curves: Vec<Curve> = curves.filter_map(|curve| curve.of(facts)).collect();
     for model in supported_observers(facts.recording).flat_map(|observer| observer.expectations) {
@@ -201,7 +198,7 @@ pub fn curves(facts: &EvaluationContext<'_>) -> Vec<Curve> {
 }
 
 /// Computes a run's state timelines, which show how the states of components change over time.
-pub fn timelines(facts: &EvaluationContext<'_>) -> Vec<StateTimeline> {
+pub(crate) fn timelines(facts: &EvaluationContext<'_>) -> Vec<StateTimeline> {
     let definitions = supported_observers(facts.recording).flat_map(|observer| observer.timelines);
     let applicable = definitions.filter(|timelines| (timelines.applies)(facts.plan));
     applicable.flat_map(|timelines| (timelines.find)(facts)).collect()

@@ -2,8 +2,9 @@
 
 use netsplit_base::frame::Row;
 use netsplit_base::panel::{Badge, Mark, Tone};
+use netsplit_base::status::Status;
 use netsplit_engine::observer::{Observer, RunSnapshot};
-use netsplit_engine::vocabulary::{ReportName, Status};
+use netsplit_engine::vocabulary::ReportName;
 
 /// Conditions and reports of processes.
 pub(super) const PROCESSES: Observer =

@@ -1,6 +1,6 @@
 //! The number of replicas over time, for nodes under a deployment controller.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::Capacity;

@@ -13,7 +13,7 @@ use super::replica_counts;
 use super::requests::is_between_replicas;
 
 /// A summary of each node over the measured window.
-pub fn node_summaries(facts: &EvaluationContext<'_>) -> Vec<NodeSummary> {
+pub(crate) fn node_summaries(facts: &EvaluationContext<'_>) -> Vec<NodeSummary> {
     let (from, to) = facts.plan.window;
     let range = (from, to.min(facts.recording.end));
     let nodes = facts.plan.shape.topology.nodes.iter();
@@ -49,7 +49,7 @@ fn node_summary(
 }
 
 /// A summary of each route (caller-to-callee edge) over the whole run.
-pub fn route_summaries(facts: &EvaluationContext<'_>) -> Vec<RouteSummary> {
+pub(crate) fn route_summaries(facts: &EvaluationContext<'_>) -> Vec<RouteSummary> {
     let routes = facts.plan.shape.topology.routes.iter();
     let route_series = routes.zip(&facts.recording.routes).enumerate();
     route_series

@@ -1,17 +1,18 @@
 //! The parts of a scenario that a run did not exercise, so that a pass says nothing about them.
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::Field;
 use netsplit_base::params::join_names;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::{injected_faults, measured_downtime};
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::{EvaluationContext, checked_ratio};
+use netsplit_engine::plan::sliders::injected_faults;
 use netsplit_engine::plan::{FaultSchedule, Plan, PlannedFault, ResolvedTarget, Shape};
+use netsplit_engine::simulation::outages::measured_downtime;
 use netsplit_engine::vocabulary::Outcome;
 
-use crate::assumptions::document_of;
+use crate::assumptions::custom_document;
 use crate::node_kinds::{exposed_periods, transaction_counts};
 use crate::scenario::part_slider::PartSlider;
 use crate::scenario::{Document, FaultKind};
@@ -30,7 +31,7 @@ pub(super) fn run_caveats(facts: &EvaluationContext<'_>) -> Vec<Caveat> {
     let faults = 0..facts.plan.faults.len();
     let mut messages: Vec<_> =
         faults.filter_map(|fault| rare_outages_warning(facts, fault)).collect();
-    if let Some(document) = document_of(facts.plan) {
+    if let Some(document) = custom_document(facts.plan) {
         if let Ok(scenario) = document.scenario() {
             messages.extend(super::idle_nodes::warnings(facts, &scenario));
         }
@@ -85,7 +86,7 @@ pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<
 
 /// A fault as the subject of a warning: by the name that the user gave it, or else by its label.
 pub(super) fn fault_name(plan: &Plan, fault: &PlannedFault) -> String {
-    let scenario = document_of(plan).and_then(|document| document.scenario().ok());
+    let scenario = custom_document(plan).and_then(|document| document.scenario().ok());
     let written =
         scenario.as_ref().and_then(|scenario| scenario.faults.get(fault.origin as usize)?.name());
     let slider =

@@ -1,8 +1,9 @@
 //! Warnings on SLOs whose pass is right but may mislead: a small sample, a growing backlog, blocked closed-loop users, a
 //! threshold without a unit, or a part of the scenario that the run did not exercise.
 
-use netsplit_base::internal::{COMPARISON_SIGNS, Caveat, CaveatCode, split_metric_id};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::{Ratio, capitalize, shorten};
+use netsplit_base::result_names::{COMPARISON_SIGNS, split_metric_id};
 use netsplit_base::summary::{Chart, CheckOutcome, ObjectiveResult};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;

@@ -1,6 +1,6 @@
 //! What each call of a design is for, and which requests make it. The architecture diagram writes this on the call's wire.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 
 use super::contract::NodeContext;

@@ -15,7 +15,9 @@ use serde_json::Value;
 
 pub use super::shared::SharedFields;
 use crate::scenario::phrase::{Phrase, Role};
-use crate::scenario::{Accepts, Call, FaultKind, Node, Order, Queueing, Scenario, Step};
+use crate::scenario::{
+    Call, ConnectionLimit, FaultKind, Node, QueueOrder, Queueing, Scenario, Step,
+};
 
 /// The context of a node during validation: its name and its scenario.
 #[derive(Clone, Copy)]
@@ -52,7 +54,7 @@ impl<'a> NodeContext<'a> {
     }
 
     /// The names of the nodes that call `callee`.
-    pub fn callers_of(self, callee: &str) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn callers_of(self, callee: &str) -> impl Iterator<Item = &'a str> {
         self.scenario.nodes.iter().filter_map(move |(name, node)| {
             let callees = (self.kind_of_node)(node).callees(Self { name, ..self });
             callees.iter().any(|candidate| candidate == callee).then_some(&**name)
@@ -60,19 +62,19 @@ impl<'a> NodeContext<'a> {
     }
 
     /// The topics that the node `name` hosts; empty if there is no such node.
-    pub fn topics_of(&self, name: &str) -> Vec<&'a str> {
+    pub(crate) fn topics_of(&self, name: &str) -> Vec<&'a str> {
         let node = self.scenario.nodes.get(name);
         node.map_or_else(Vec::new, |node| (self.kind_of_node)(node).topics())
     }
 
     /// True if the node `name` registers its instances with the service registry node `registry`.
-    pub fn registers(&self, name: &str, registry: &str) -> bool {
+    pub(crate) fn registers(&self, name: &str, registry: &str) -> bool {
         let node = self.scenario.nodes.get(name);
         node.is_some_and(|node| (self.kind_of_node)(node).registers_at() == Some(registry))
     }
 
     /// True if some node publishes to `topic`, either in the current scenario or under any option of a lab control.
-    pub fn is_published(&self, topic: &str) -> bool {
+    pub(crate) fn is_published(&self, topic: &str) -> bool {
         let nodes = self.scenario.nodes.values();
         let mut topics = nodes.flat_map(|node| (self.kind_of_node)(node).publishes());
         topics.any(|candidate| candidate == topic) || self.may_be_published(topic)
@@ -85,7 +87,7 @@ impl<'a> NodeContext<'a> {
     }
 
     /// True if this node subscribes to the topic.
-    pub fn hears_of(&self, topic: &str) -> bool {
+    pub(crate) fn hears_of(&self, topic: &str) -> bool {
         let nodes = self.scenario.nodes.values();
         let mut subscribers = nodes.flat_map(|node| (self.kind_of_node)(node).subscribers(topic));
         subscribers.any(|name| name == self.name)
@@ -98,7 +100,7 @@ impl<'a> NodeContext<'a> {
     }
 
     /// Reports an error if `broker` does not host `topic`.
-    pub fn check_event(&self, topic: &str, broker: &str, path: &Path, issues: &mut Issues) {
+    pub(crate) fn check_event(&self, topic: &str, broker: &str, path: &Path, issues: &mut Issues) {
         let topics = self.topics_of(broker);
         if topics.is_empty() {
             let found = shorten(broker);
@@ -112,13 +114,13 @@ impl<'a> NodeContext<'a> {
     }
 
     /// The capabilities of the node `name`, if it exists.
-    pub fn traits_of(&self, name: &str) -> Option<Capabilities> {
+    pub(crate) fn traits_of(&self, name: &str) -> Option<Capabilities> {
         let node = self.scenario.nodes.get(name)?;
         Some((self.kind_of_node)(node).traits())
     }
 
     /// The transactions that the node `name` declares; `None` if there is no such node.
-    pub fn transactions_of(&self, name: &str) -> Option<Vec<&'a str>> {
+    pub(crate) fn transactions_of(&self, name: &str) -> Option<Vec<&'a str>> {
         let node = self.scenario.nodes.get(name)?;
         Some((self.kind_of_node)(node).transactions())
     }
@@ -150,7 +152,7 @@ impl<'a> NodeContext<'a> {
 
     /// The name of the database node that defines the transactions sent to node `name`. For a shard router this is the first shard;
     /// for any other node it is `name`.
-    pub fn database_behind<'n>(&self, name: &'n str) -> &'n str
+    pub(crate) fn database_behind<'n>(&self, name: &'n str) -> &'n str
     where
         'a: 'n,
     {
@@ -159,7 +161,7 @@ impl<'a> NodeContext<'a> {
     }
 
     /// Counts the request handler steps in the scenario that call this node, as `(transaction steps, other steps)`.
-    pub fn steps_calling(&self) -> (usize, usize) {
+    pub(crate) fn steps_calling(&self) -> (usize, usize) {
         fn count_transactions(step: &Step, name: &str) -> usize {
             let is_at_node =
                 matches!(step, Step::Transaction(transaction) if transaction.at == name);
@@ -182,7 +184,7 @@ impl<'a> NodeContext<'a> {
     }
 
     /// Reports each callee that does not exist or cannot be called.
-    pub fn check_calls(&self, callees: &[&str], path: &Path, issues: &mut Issues) {
+    pub(crate) fn check_calls(&self, callees: &[&str], path: &Path, issues: &mut Issues) {
         for callee in callees {
             if let Some(problem) = self.callee_problem(callee) {
                 issues.add(path, problem);
@@ -194,7 +196,7 @@ impl<'a> NodeContext<'a> {
     /// are allowed.
     ///
     /// Use this for edges that carry protocol messages, which ignore call policies. `why` is appended to the error message.
-    pub fn check_no_policies(&self, callee: &str, why: &str, issues: &mut Issues) {
+    pub(crate) fn check_no_policies(&self, callee: &str, why: &str, issues: &mut Issues) {
         let route = format!("{}->{callee}", self.name);
         let message = |found: &str| {
             format!(
@@ -382,7 +384,7 @@ pub trait NodeKind: SharedFields {
     }
 
     /// The connection limit of each process, if any.
-    fn accepts(&self) -> Option<&Accepts> {
+    fn accepts(&self) -> Option<&ConnectionLimit> {
         self.connection_limit()
     }
 
@@ -390,7 +392,6 @@ pub trait NodeKind: SharedFields {
     fn detail(&self, processes: Option<String>) -> Subtitle;
 
     /// The words on the node's card in the architecture diagram.
-    #[doc(hidden)]
     fn role(&self, _: NodeContext<'_>) -> Role {
         Role::of(Phrase::each(self.detail(None).parts()))
     }
@@ -489,7 +490,7 @@ pub trait NodeKind: SharedFields {
 }
 
 /// Formats a thread count for a node's subtitle: `1 thread`, `8 threads`.
-pub fn slots(count: u32) -> String {
+pub(crate) fn slots(count: u32) -> String {
     format!("{count} thread{}", if count == 1 { "" } else { "s" })
 }
 
@@ -503,16 +504,16 @@ const CALL_MESSAGES: &[MessageKind] = &[
 ];
 
 /// The settings of a pool with `slots` threads. A `queue` of `None` is unbounded.
-pub fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings {
+pub(crate) fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings {
     PoolSettings {
         slots: Some(slots),
         queue,
         order: match queueing.order {
-            Order::Fifo => traffic::QueueDiscipline::Fifo,
-            Order::Lifo => traffic::QueueDiscipline::Lifo,
-            Order::AdaptiveLifo => traffic::QueueDiscipline::Adaptive,
-            Order::Priority => traffic::QueueDiscipline::Priority,
-            Order::Shares => traffic::QueueDiscipline::Shares,
+            QueueOrder::Fifo => traffic::QueueDiscipline::Fifo,
+            QueueOrder::Lifo => traffic::QueueDiscipline::Lifo,
+            QueueOrder::AdaptiveLifo => traffic::QueueDiscipline::Adaptive,
+            QueueOrder::Priority => traffic::QueueDiscipline::Priority,
+            QueueOrder::Shares => traffic::QueueDiscipline::Shares,
         },
         codel: queueing
             .codel
@@ -523,7 +524,7 @@ pub fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings
 
 /// A cache of key distributions. Their tables are large, so workloads with the same keys share one.
 #[derive(Default)]
-pub struct Tables {
+pub(crate) struct Tables {
     /// The distributions, keyed by key count and skew.
     popularity: BTreeMap<(u32, u64), Zipf>,
     /// The keys that each cache node holds at the start of the run. Later changes to the settings do not affect them.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::params::{Issues, Path, shorten, unknown};
 
 use super::validation_site;

@@ -33,6 +33,7 @@ impl Series {
         }
     }
 
+    /// The value at an instant; 0 before the first step.
     pub fn at(&self, at: Instant) -> u32 {
         let steps = self.0.partition_point(|(step, _)| *step <= at);
         steps.checked_sub(1).map_or(0, |last| self.0[last].1)
@@ -45,6 +46,7 @@ pub struct LogHistory {
     first_process: u32,
     /// The number of the leader replica, relative to the node's first process.
     pub leader: Series,
+    /// The indexed subscriptions.
     pub subscriptions: Vec<SubscriptionHistory>,
     /// The number of subscriptions that are not indexed.
     pub omitted: u32,
@@ -55,6 +57,7 @@ pub struct LogHistory {
 }
 
 impl LogHistory {
+    /// An empty history of a node.
     pub fn new(node: &NodeShape) -> Self {
         Self {
             first_process: node.first,
@@ -66,6 +69,7 @@ impl LogHistory {
         }
     }
 
+    /// Adds a subscription, and measures its peak lag.
     pub fn add(&mut self, mut subscription: SubscriptionHistory) {
         let peak = |partition: &PartitionHistory| partition.lag.0.iter().map(|(_, lag)| *lag).max();
         subscription.peak_lag = subscription.partitions.iter().filter_map(peak).sum();
@@ -112,11 +116,15 @@ pub enum Assignment {
 /// One reader of a log over the whole run.
 #[derive(Debug, Default)]
 pub struct SubscriptionHistory {
+    /// The name of the topic.
     pub topic: String,
+    /// The name of the subscriber.
     pub subscriber: String,
+    /// The indices of the subscriber's processes.
     pub processes: Range<u32>,
     /// The route between the log and the subscriber, unless they are one process.
     pub route: Option<u16>,
+    /// How events are divided among those processes.
     pub assignment: Assignment,
     /// True if an unfinished event blocks later events (head-of-line blocking).
     pub is_ordered: bool,
@@ -124,7 +132,9 @@ pub struct SubscriptionHistory {
     pub poll: Option<Span>,
     /// 1 while the subscriber rebuilds its state from the log.
     pub replaying: Series,
+    /// The history of each partition.
     pub partitions: Vec<PartitionHistory>,
+    /// The totals that are shown beside the subscription.
     pub counters: Vec<Counter>,
     /// The sum of the largest lags of the partitions, once the subscription is in a [`LogHistory`].
     pub peak_lag: u32,
@@ -135,11 +145,14 @@ pub struct SubscriptionHistory {
 pub struct Counter {
     /// The name of the counted item, in the singular.
     pub noun: &'static str,
+    /// The colour in which the total is shown.
     pub tone: Tone,
+    /// The total over time.
     pub series: Series,
 }
 
 impl Counter {
+    /// Sums a list of changes.
     pub fn new((noun, tone, changes): (&'static str, Tone, Vec<(Instant, i64)>)) -> Self {
         let series = Series::sum(changes);
         Self { noun, tone, series }
@@ -151,10 +164,15 @@ impl Counter {
 pub struct PartitionHistory {
     /// The time of each event, by offset.
     pub published: Vec<Instant>,
+    /// The subscriber's offset.
     pub offset: Series,
+    /// The consumer lag, in events.
     pub lag: Series,
+    /// The number of events in flight.
     pub in_flight: Series,
+    /// The number of redeliveries.
     pub redelivered: Series,
+    /// The number of consumed events.
     pub consumed: Series,
     /// The offset and time of every delivery, ascending.
     pub deliveries: Vec<(u32, Instant)>,
@@ -185,6 +203,7 @@ impl PartitionHistory {
         }
     }
 
+    /// The number of events that were published by time `at`.
     pub fn end(&self, at: Instant) -> u32 {
         self.published.partition_point(|event| *event <= at) as u32
     }

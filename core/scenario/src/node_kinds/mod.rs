@@ -8,8 +8,7 @@
 pub mod balancer;
 pub mod broker;
 pub mod cache;
-#[doc(hidden)]
-pub(crate) mod call_purpose;
+pub mod call_purpose;
 pub mod client;
 pub mod cluster;
 pub(crate) mod compile;
@@ -21,8 +20,7 @@ pub(crate) mod health;
 pub mod ledger;
 pub mod limiter;
 pub mod locks;
-#[doc(hidden)]
-pub(crate) mod log_history;
+pub mod log_history;
 pub mod registry;
 pub mod router;
 pub mod saga;
@@ -31,7 +29,7 @@ pub(crate) mod shared;
 pub mod store;
 pub mod table;
 mod transaction_counts;
-pub(crate) mod two_phase;
+pub mod two_phase;
 
 pub(crate) use broker::observer::{longest_wait, pending_predicate};
 pub(crate) use broker::{
@@ -54,7 +52,7 @@ use crate::scenario::{Kind, Node, Scenario};
 pub(crate) const OPERATIONS: [&str; 3] = ["read", "write", "any"];
 
 /// The observers (metric, check and chart definitions) of all node kinds.
-pub const OBSERVERS: &[Observer] = &[
+pub(crate) const OBSERVERS: &[Observer] = &[
     saga::observer::SAGAS,
     cache::CACHES,
     database::DATABASES,
@@ -123,6 +121,18 @@ pub(crate) fn resolve_lifecycle(
 }
 
 pub(crate) use broker::observer::topics;
+
+pub use broker::observer::figure::index_log as index_broker;
+pub use broker::transactional::is_transactional_consumer;
+pub use cache::plan::cache_of;
+pub use database::observer::races::{Access, RaceKind, accesses, races};
+pub use event_store::observer::figure::index_log as index_event_store;
+pub use ledger::plan::Settings as LedgerSettings;
+pub use limiter::plan::limit_of;
+pub use router::settings::RouterSettings;
+pub use saga::observer::torn::{StepDefect, TornStep, torn_steps};
+pub use table::observer::torn_writes;
+pub use topics::{Subscription, subscriptions};
 
 /// The functions that attribute the metrics of node kinds to their causes.
 pub(crate) mod parts {

@@ -1,11 +1,11 @@
 //! The fields that node kinds share. Their help text and ranges are written once, here; each kind supplies its defaults.
 
-use crate::scenario::Accepts;
+use crate::scenario::ConnectionLimit;
 
 /// Access to the fields that several node kinds have in common. The `node!` macro implements this trait.
 pub trait SharedFields {
     /// The connection limit of one process, if it has one.
-    fn connection_limit(&self) -> Option<&Accepts> {
+    fn connection_limit(&self) -> Option<&ConnectionLimit> {
         None
     }
 
@@ -88,9 +88,9 @@ macro_rules! node {
     (@add $about:tt $name:ident [$($fields:tt)*] [$($methods:tt)*] connections; $($rest:tt)*) => {
         node!(@add $about $name [$($fields)*
             /// The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections.
-            connections: Option<$crate::scenario::Accepts> = None;
+            connections: Option<$crate::scenario::ConnectionLimit> = None;
         ] [$($methods)*
-            fn connection_limit(&self) -> Option<&$crate::scenario::Accepts> {
+            fn connection_limit(&self) -> Option<&$crate::scenario::ConnectionLimit> {
                 self.connections.as_ref()
             }
         ] $($rest)*);

@@ -7,15 +7,15 @@
 //!
 //! The faults are drawn before the run, so each is an ordinary fault with a name, a timeline mark and a log line.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::random::{self, DrawKey, Purpose, Rng, Seed};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
 
 use super::target::{self, Lookup};
 use crate::scenario::{
-    Chaos, Crash, Cut, Errors, Fault, FaultKind, Latency, Mischief, Occasion, Pause, Scenario,
-    Scope, Slow,
+    Chaos, ChaosFault, Crash, Errors, Fault, FaultHeader, FaultKind, Latency, NetworkPartition,
+    Pause, Scenario, Scope, Slow,
 };
 
 /// The maximum number of faults that chaos injects into one process.
@@ -77,7 +77,7 @@ fn draw_for_process(
             break;
         }
         faults.push(Fault {
-            occasion: Occasion { name: None, at: now, enabled: true },
+            occasion: FaultHeader { name: None, at: now, enabled: true },
             kind: fault_kind(kind, name.clone(), duration),
         });
         now = now + duration;
@@ -85,32 +85,32 @@ fn draw_for_process(
     faults
 }
 
-fn fault_kind(kind: Mischief, target: String, lasts: Span) -> FaultKind {
+fn fault_kind(kind: ChaosFault, target: String, lasts: Span) -> FaultKind {
     let lasts = Some(lasts);
     match kind {
-        Mischief::Crash => {
+        ChaosFault::Crash => {
             FaultKind::Crash(Crash { lasts, target, scope: Scope::Process, wipe_disk: false })
         }
-        Mischief::Host => {
+        ChaosFault::Host => {
             FaultKind::Crash(Crash { lasts, target, scope: Scope::Host, wipe_disk: false })
         }
-        Mischief::Pause => FaultKind::Pause(Pause { lasts, target }),
-        Mischief::Slow => FaultKind::Slow(Slow { lasts, target, factor: 10.0, disk: false }),
-        Mischief::Errors => FaultKind::Errors(Errors {
+        ChaosFault::Pause => FaultKind::Pause(Pause { lasts, target }),
+        ChaosFault::Slow => FaultKind::Slow(Slow { lasts, target, factor: 10.0, disk: false }),
+        ChaosFault::Errors => FaultKind::Errors(Errors {
             lasts,
             target,
             share: netsplit_base::params::Ratio(0.5),
             slider: false,
         }),
-        Mischief::Latency => FaultKind::Latency(Latency {
+        ChaosFault::Latency => FaultKind::Latency(Latency {
             lasts,
             from: Some(vec![target]),
             to: None,
             add: Span::from_millis(200),
             slider: false,
         }),
-        Mischief::Cut => {
-            FaultKind::Cut(Cut { lasts, from: vec![target], to: None, one_way: false })
+        ChaosFault::Cut => {
+            FaultKind::Cut(NetworkPartition { lasts, from: vec![target], to: None, one_way: false })
         }
     }
 }

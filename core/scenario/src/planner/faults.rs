@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Field, Issues, Path, is_item_name, shorten};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;

@@ -6,13 +6,13 @@ use netsplit_machines::resilience::{EjectionRules, EjectionSettings};
 
 use super::policies::failure_outcome;
 use crate::node_kinds;
-use crate::scenario::{self, Call, Eject, Failed, Scenario};
+use crate::scenario::{self, Call, FailureCondition, OutlierDetection, Scenario};
 
 /// Failures of the caller's own policies, in which no instance is involved.
-const LOCAL_FAILURES: [Failed; 3] =
-    [Failed::BreakerOpen, Failed::BulkheadFull, Failed::NoConnection];
+const LOCAL_FAILURES: [FailureCondition; 3] =
+    [FailureCondition::BreakerOpen, FailureCondition::BulkheadFull, FailureCondition::NoConnection];
 
-pub(super) fn ejection_settings(eject: &Eject) -> EjectionSettings {
+pub(super) fn ejection_settings(eject: &OutlierDetection) -> EjectionSettings {
     EjectionSettings {
         failures: eject.failures,
         lasts: eject.lasts,
@@ -37,7 +37,7 @@ pub(super) fn ejection_rules(call: &Call) -> EjectionRules {
 pub(super) fn ejection_outcomes(call: &Call) -> Outcomes {
     let failure_types = call.eject.as_ref().map_or(&[][..], |eject| &eject.on);
     let propagated_failures =
-        LOCAL_FAILURES.iter().filter(|_| failure_types.contains(&Failed::Error));
+        LOCAL_FAILURES.iter().filter(|_| failure_types.contains(&FailureCondition::Error));
     failure_types.iter().chain(propagated_failures).copied().map(failure_outcome).collect()
 }
 

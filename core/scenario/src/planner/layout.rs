@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::{Issue, Issues, capitalize};
 use netsplit_base::random::Entity;
 use netsplit_base::topology::{LinkShape, NodeShape, ProcessShape, RouteShape, Topology};

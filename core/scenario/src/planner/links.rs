@@ -1,6 +1,6 @@
 //! Resolves the latency, loss and bandwidth of each link.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Path, join_names, shorten};
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;

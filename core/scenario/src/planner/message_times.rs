@@ -1,9 +1,9 @@
 //! Extra delays by message kind, on top of link latency.
 
 use netsplit_base::params::{Issues, Path, unknown};
-use netsplit_engine::internal::message_kind_id;
 use netsplit_engine::plan::MessageTimes;
 use netsplit_engine::vocabulary::MessageKind;
+use netsplit_engine::vocabulary::stable_ids::message_kind_id;
 
 use crate::node_kinds;
 use crate::scenario::Scenario;

@@ -7,7 +7,7 @@ use netsplit_engine::vocabulary::RequestKind;
 use super::global;
 use crate::node_kinds;
 use crate::node_kinds::contract::{Resolver, Tables};
-use crate::scenario::{Accepts, Node, Scenario};
+use crate::scenario::{ConnectionLimit, Node, Scenario};
 
 /// Resolves the values of every node.
 ///
@@ -62,7 +62,7 @@ fn forged_types(scenario: &Scenario) -> Vec<RequestKind> {
 }
 
 /// Applies a node's connection limit and its cost per connection.
-fn apply_connection_limit(limit: &Accepts, settings: &mut NodeSettings) {
+fn apply_connection_limit(limit: &ConnectionLimit, settings: &mut NodeSettings) {
     settings.accepts = Some(limit.most);
     let work = Program::of(vec![Op::Work(limit.work.sampler())]);
     settings.handlers.add_type(RequestKind::CONNECTION, work);

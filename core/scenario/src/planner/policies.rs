@@ -13,7 +13,9 @@ use crate::node_kinds;
 use crate::node_kinds::health;
 use crate::policies;
 use crate::policies::bulkhead::params::Bulkhead;
-use crate::scenario::{self, Call, Failed, Fallback, Node, Replication, Scenario, Transport};
+use crate::scenario::{
+    self, Call, FailureCondition, Fallback, Node, Replication, Scenario, Transport,
+};
 use crate::stores;
 
 /// Resolves the policies of the call `name`.
@@ -234,27 +236,27 @@ fn writes_to_store(scenario: &Scenario, caller: &str, callee: &str) -> bool {
     is_stateful && kind(caller).is_some_and(|caller| caller.writes_to(site, callee))
 }
 
-pub(super) fn failure_outcome(failure: Failed) -> Outcome {
+pub(super) fn failure_outcome(failure: FailureCondition) -> Outcome {
     match failure {
-        Failed::Error => Outcome::Error,
-        Failed::Rejected => Outcome::Rejected,
-        Failed::Refused => Outcome::Refused,
-        Failed::Timeout => Outcome::Timeout,
-        Failed::NotLeader => Outcome::NotLeader,
-        Failed::Deposed => Outcome::Deposed,
-        Failed::Unavailable => Outcome::Unavailable,
-        Failed::BreakerOpen => Outcome::BreakerOpen,
-        Failed::BulkheadFull => Outcome::BulkheadFull,
-        Failed::NoConnection => Outcome::NoConnection,
-        Failed::Conflict => Outcome::Conflict,
-        Failed::TooManyRequests => Outcome::TooManyRequests,
-        Failed::BadRequest => Outcome::BadRequest,
-        Failed::Unauthorized => Outcome::Unauthorized,
-        Failed::Forbidden => Outcome::Forbidden,
-        Failed::NotFound => Outcome::NotFound,
-        Failed::BadGateway => Outcome::BadGateway,
-        Failed::ServiceUnavailable => Outcome::ServiceUnavailable,
-        Failed::GatewayTimeout => Outcome::GatewayTimeout,
+        FailureCondition::Error => Outcome::Error,
+        FailureCondition::Rejected => Outcome::Rejected,
+        FailureCondition::Refused => Outcome::Refused,
+        FailureCondition::Timeout => Outcome::Timeout,
+        FailureCondition::NotLeader => Outcome::NotLeader,
+        FailureCondition::Deposed => Outcome::Deposed,
+        FailureCondition::Unavailable => Outcome::Unavailable,
+        FailureCondition::BreakerOpen => Outcome::BreakerOpen,
+        FailureCondition::BulkheadFull => Outcome::BulkheadFull,
+        FailureCondition::NoConnection => Outcome::NoConnection,
+        FailureCondition::Conflict => Outcome::Conflict,
+        FailureCondition::TooManyRequests => Outcome::TooManyRequests,
+        FailureCondition::BadRequest => Outcome::BadRequest,
+        FailureCondition::Unauthorized => Outcome::Unauthorized,
+        FailureCondition::Forbidden => Outcome::Forbidden,
+        FailureCondition::NotFound => Outcome::NotFound,
+        FailureCondition::BadGateway => Outcome::BadGateway,
+        FailureCondition::ServiceUnavailable => Outcome::ServiceUnavailable,
+        FailureCondition::GatewayTimeout => Outcome::GatewayTimeout,
     }
 }
 

@@ -1,6 +1,6 @@
 //! The time range in which the value of a `set` fault applies, for timelines and charts.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::Field;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;

@@ -1,6 +1,6 @@
 //! Checks the entries of `faults` that are the sliders of single parts.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_engine::plan::Notice;
 
 use crate::scenario::Scenario;

@@ -1,7 +1,7 @@
 //! Resolves the objectives and claims of a scenario.
 
-use netsplit_base::internal::split_metric_id;
 use netsplit_base::params::{Issues, Path, shorten, unknown};
+use netsplit_base::result_names::split_metric_id;
 use netsplit_engine::plan::{Catalogue, Notice, Slo, check_type};
 
 use crate::results::Declaration;
@@ -94,7 +94,7 @@ pub(crate) fn parse_objective(
 ///
 /// # Errors
 /// A message that says what was expected and what was found.
-pub fn check_scope(id: &str, scenario: &Scenario) -> Result<(), String> {
+pub(crate) fn check_scope(id: &str, scenario: &Scenario) -> Result<(), String> {
     let (_, topic) = split_metric_id(id);
     let Some(topic) = topic.filter(|_| Declaration::of(id).is_some_and(|of| of.is_per_topic))
     else {

@@ -1,6 +1,6 @@
 //! Targets of faults: `app`, `app/2`, `db/c1`, `zone:eu/a`, `region:eu`, `leader:db`, `leader:db+1`.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::shorten;
 use netsplit_base::sort;
 use netsplit_engine::plan::Shape;

@@ -5,7 +5,7 @@ use netsplit_engine::plan::Notice;
 
 use crate::node_kinds;
 use crate::scenario::{
-    Balance, Call, Eject, Fallback, Kind, Limit, Node, Replication, Scenario, Workload,
+    Balance, Call, Fallback, Kind, Limit, Node, OutlierDetection, Replication, Scenario, Workload,
 };
 
 /// One notice for each call policy that has no effect.
@@ -41,7 +41,7 @@ fn user_limit_notice(scenario: &Scenario, policy_path: &str) -> Option<Notice> {
 }
 
 /// Warns if outlier detection can never eject an instance, or never for as long as `duration`.
-fn ejection_notice(eject: &Eject, path: &Path) -> Option<Notice> {
+fn ejection_notice(eject: &OutlierDetection, path: &Path) -> Option<Notice> {
     let (key, problem, fix) = if eject.on.is_empty() {
         let problem = "`on` lists no failure type, so no instance is ever ejected";
         ("on", problem, "list a failure, or remove `outlier_detection`")

@@ -1,12 +1,12 @@
 //! Warns about request types that are never sent, handlers that never run, and requests and events that have no handler.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Path, shorten};
 use netsplit_engine::plan::Notice;
 
 use crate::node_kinds::{self, endpoints};
 use crate::scenario::needs::is_variable;
-use crate::scenario::{Deed, Document, Mix, Scenario, Step, Workload, defaults};
+use crate::scenario::{Document, Mix, RequestOperation, Scenario, Step, Workload, defaults};
 
 /// The notices of unused traffic and handlers. There are none if a control or a `set` fault changes the routing of requests.
 pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
@@ -68,7 +68,7 @@ fn sent_request_kinds<'a>(
     if traffic.is_empty() {
         let sends_reads = match workload {
             Workload::Closed(closed) if !closed.journey.is_empty() => {
-                closed.journey.contains(&Deed::Read)
+                closed.journey.contains(&RequestOperation::Read)
             }
             _ => mix.reads.0 > 0.0,
         };

@@ -1,6 +1,6 @@
 //! Handles overlapping zone and region crashes. Together they can take down a multi-zone failover monitor's quorum, even if no single crash does.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_engine::plan::{PlannedFault, Shape};
 

@@ -7,9 +7,8 @@
 pub mod breaker;
 pub mod bulkhead;
 pub mod connections;
-pub mod limiter;
-#[doc(hidden)]
-pub(crate) mod resolved;
+pub(crate) mod limiter;
+pub mod resolved;
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::gate::Gates;
@@ -20,12 +19,12 @@ use crate::scenario::Call;
 pub(crate) use connections::per_instance_policy;
 
 /// The observers (metric, check and chart definitions) for admission control policies, such as circuit breakers.
-pub const OBSERVERS: &[Observer] =
+pub(crate) const OBSERVERS: &[Observer] =
     &[breaker::observer::BREAKERS, connections::observer::CONNECTIONS];
 
 /// A call's admission controls, in order: limiter, bulkhead, circuit breaker, connection pool. The pool is last, so that the
 /// breaker counts a failure to get a connection.
-pub fn gates(call: &Call) -> Gates {
+pub(crate) fn gates(call: &Call) -> Gates {
     [limiter::gate(call), bulkhead::gate(call), breaker::gate(call), connections::gate(call)]
 }
 

@@ -20,8 +20,11 @@ pub struct ResolvedBulkhead {
 /// The resolved settings of a limit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ResolvedLimit {
+    /// A rate limit.
     Rate(RateSettings),
+    /// An adaptive concurrency limit.
     Adaptive(AdaptiveSettings),
+    /// Client-side adaptive throttling.
     Throttle(ThrottleSettings),
 }
 
@@ -29,11 +32,15 @@ pub enum ResolvedLimit {
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "independent flags")]
 pub struct ResolvedPool {
+    /// The settings of the pool's state machine.
     pub pool: ConnectionSettings,
+    /// The number of concurrent requests on one connection.
     pub streams: u32,
+    /// True if each instance of the callee has its own pool.
     pub per_instance: bool,
     /// True if attempts that need the primary share one pool, which opens connections to the address that DNS gives.
     pub follows_dns: bool,
+    /// True if a connection stays open for later requests.
     pub reuse: bool,
     pub(super) lifetime: Option<Span>,
     pub(super) reconnect: Option<ConnectBackoff>,

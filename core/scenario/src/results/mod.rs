@@ -1,11 +1,11 @@
 //! What each metric and verdict means to the rest of Netsplit: its family, its harm, and how the end of a run affects it.
 //!
-//! The observers' definitions are released types that cannot gain fields, so `table` declares these properties. A test requires exactly one
+//! `table` declares these properties. A test requires exactly one
 //! declaration for each definition.
 
 mod table;
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use serde::{Deserialize, Serialize};
 
 use crate::cause::{Family, Harm};

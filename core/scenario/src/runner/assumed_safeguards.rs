@@ -1,12 +1,12 @@
 //! Notices of the safeguards that the model has built in, in a run that relies on them. A real system without the safeguard has a bug that the
 //! run cannot show.
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::summary::{CheckOutcome, Verdict};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 
-use crate::assumptions::document_of;
+use crate::assumptions::custom_document;
 use crate::node_kinds;
 use crate::node_kinds::database::params::Database;
 use crate::node_kinds::table::params::Table;
@@ -14,7 +14,7 @@ use crate::scenario::{Kind, Scenario};
 
 /// A lab has none, because it lists its own simplifications.
 pub(super) fn notices(facts: &EvaluationContext<'_>, verdicts: &[Verdict]) -> Vec<Caveat> {
-    let Some(document) = document_of(facts.plan) else {
+    let Some(document) = custom_document(facts.plan) else {
         return Vec::new();
     };
     let is_serializable = verdicts

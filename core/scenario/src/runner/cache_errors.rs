@@ -2,19 +2,20 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::{Caveat, CaveatCode, SortedSet};
+use netsplit_base::caveat::{Caveat, CaveatCode};
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::join_names;
 use netsplit_base::summary::{CheckOutcome, ObjectiveResult};
-use netsplit_engine::internal::accesses;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Slo;
+use netsplit_engine::recording::accesses::accesses;
 use netsplit_engine::recording::{ClientRequest, Level};
 use netsplit_engine::simulation::Simulation;
 use netsplit_engine::vocabulary::{Outcome, Verb};
 use serde_json::Value;
 
 use super::{objective, plan};
-use crate::assumptions::document_of;
+use crate::assumptions::custom_document;
 use crate::cause::Family;
 use crate::evaluation::measure;
 use crate::results::Declaration;
@@ -24,7 +25,7 @@ const MAX_EVENTS: u64 = 2_000_000;
 
 /// Repeats the run with `on_error: fail` in the steps that leave it unset, and names the first passed SLO on failures that then fails.
 pub(super) fn notice(facts: &EvaluationContext<'_>, results: &[ObjectiveResult]) -> Option<Caveat> {
-    let document = document_of(facts.plan)?;
+    let document = custom_document(facts.plan)?;
     let is_on_failures =
         |id: &str| Declaration::of(id).is_some_and(|it| it.family == Family::Failures);
     let goals = facts.plan.goals.iter().zip(results);

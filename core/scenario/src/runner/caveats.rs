@@ -1,6 +1,6 @@
 //! Collects the caveats that do not depend on the results of SLOs, and gives each source its code.
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_engine::plan::{Notice, Plan};
 use netsplit_engine::recording::{Budget, Recording};
 

@@ -1,6 +1,8 @@
 //! Evaluates recordings: metrics, charts, verdicts and objectives.
 
-use netsplit_base::internal::{Caveat, SortedMap, split_metric_id};
+use netsplit_base::caveat::Caveat;
+use netsplit_base::collections::SortedMap;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::{CheckOutcome, FaultSpan, Metric, ObjectiveResult, Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;

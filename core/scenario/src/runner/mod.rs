@@ -2,14 +2,12 @@
 
 mod assumed_safeguards;
 mod cache_errors;
-pub(crate) mod caveats;
+pub mod caveats;
 pub(crate) mod evaluate;
 mod hidden_causes;
 mod model_limits;
 
-#[doc(hidden)]
-pub use evaluate::objective_of;
-pub use evaluate::{evaluate_recording, objective};
+pub use evaluate::{evaluate, evaluate_recording, is_unconfirmed_pass, objective, objective_of};
 
 use std::sync::Arc;
 
@@ -110,7 +108,6 @@ pub fn summarise_plan(plan: &Arc<Plan>, seed: u32) -> Summary {
 }
 
 /// Runs a plan and records it at the given level of detail.
-#[doc(hidden)]
 pub fn record(plan: &Arc<Plan>, seed: u32, level: Level) -> Recording {
     Simulation::at_level(Arc::clone(plan), Seed(u64::from(seed)), level).run()
 }

@@ -4,7 +4,7 @@
 
 mod hosts;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::Leadership;
 use netsplit_engine::kernel::{Effect, LinkProfile};

@@ -6,7 +6,7 @@ use netsplit_base::time::Span;
 
 declare! {
     /// The connection limit of an instance, and the cost of opening a connection. Applies to callers with connection pools.
-    pub struct Accepts {
+    pub struct ConnectionLimit {
         /// Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit
         /// refuses new connections.
         most: u32 = 100, in 1.0..=1_000_000.0;

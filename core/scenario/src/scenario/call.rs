@@ -44,7 +44,7 @@ declare! {
         /// Circuit breaker: stops calling a callee that keeps failing. Off if omitted.
         breaker: Option<Breaker> = None, @fixed;
         /// Outlier detection: temporarily stops sending requests to instances that keep failing. Off if omitted.
-        eject: Option<Eject> = None, @fixed;
+        eject: Option<OutlierDetection> = None, @fixed;
         /// Active health checks: the caller probes each instance of the callee periodically and stops sending requests to unhealthy
         /// instances. Off if omitted.
         health_check: Option<HealthCheck> = None, @fixed;
@@ -91,7 +91,7 @@ declare! {
         /// Jitter: randomises delays so that callers that failed together do not retry together.
         jitter: Jitter = Jitter::None;
         /// The failure types that trigger a retry. By default, the caller retries all transient failures.
-        on: Vec<Failed> = Failed::transient_failures();
+        on: Vec<FailureCondition> = FailureCondition::transient_failures();
         /// Which instance of the callee receives a retry.
         host: RetryHost = RetryHost::Other, @fixed;
         /// Retries only idempotent requests: reads, and writes to stores that use idempotency keys. With `idempotent_only`, a non-idempotent
@@ -103,9 +103,9 @@ declare! {
         budget: Option<Budget> = None;
         /// Retry throttling, as in gRPC: failures drain a token bucket, and retries are allowed only while the bucket is more than half full. Off if
         /// omitted.
-        tokens: Option<Tokens> = None;
+        tokens: Option<RetryTokens> = None;
         /// Concurrency-based retry budget, as in Envoy: limits concurrent retries to a percentage of the calls in flight. Unlimited if omitted.
-        active: Option<Active> = None;
+        active: Option<ActiveRetryLimit> = None;
         /// Redispatch interval, as in HAProxy: only every nth retry follows `host`, and is sent without backoff. The other retries go to
         /// the instance that just failed, unless that instance is marked down. If omitted, every retry follows `host`.
         redispatch: Option<u32> = None, in 2.0..=100.0, @fixed;
@@ -115,7 +115,7 @@ declare! {
         reselect: Option<u32> = None, in 1.0..=1000.0, @fixed;
         /// The failure types after which a retry waits for the backoff delay. Other failures are retried immediately. If omitted, the
         /// backoff applies to every retry.
-        backoff_on: Option<Vec<Failed>> = None, @fixed;
+        backoff_on: Option<Vec<FailureCondition>> = None, @fixed;
         /// Whether a retry on `refused` also covers the requests that a crashing instance had already received. HAProxy retries
         /// these only with `retry-on empty-response`.
         after_reset: bool = true, @fixed;
@@ -128,7 +128,7 @@ declare! {
 declare! {
     /// Retry throttling: each failure costs a token and successes earn tokens back. The caller does
     /// not retry while the token count is at or below half of the maximum.
-    pub struct Tokens {
+    pub struct RetryTokens {
         /// Capacity of the retry token bucket, which is full at the start of the run.
         most: u32 = 10, in 1.0..=1000.0;
         /// Number of tokens that each successful call adds to the retry token bucket.
@@ -138,7 +138,7 @@ declare! {
 
 declare! {
     /// A limit on concurrent retries.
-    pub struct Active {
+    pub struct ActiveRetryLimit {
         /// Maximum number of concurrent retries, as a percentage of the calls in flight.
         share: Ratio = Ratio(0.2), in 0.0..=1.0;
         /// Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`ratio`).
@@ -148,7 +148,7 @@ declare! {
 
 declare! {
     /// Outlier detection: temporarily ejects instances of the callee that keep failing.
-    pub struct Eject {
+    pub struct OutlierDetection {
         /// Number of consecutive failures after which an instance is ejected from load balancing.
         failures: u32 = 5, in 1.0..=1000.0;
         /// Base ejection time: the duration of a failing instance's first ejection from load balancing. An instance's nth ejection
@@ -167,7 +167,7 @@ declare! {
         panic: Option<Ratio> = None, in 0.0..=1.0;
         /// The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is
         /// not listed in `on` as a success.
-        on: Vec<Failed> = Failed::instance_failures();
+        on: Vec<FailureCondition> = FailureCondition::instance_failures();
         /// Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a
         /// failure window of 0, every success resets the count, so only consecutive failures cause an ejection.
         window: Span = Span::ZERO, in 0.0..=3600.0;
@@ -224,7 +224,7 @@ declare! {
 
 choices! {
     /// A way in which an attempt can fail.
-    pub enum Failed {
+    pub enum FailureCondition {
         /// The callee returned an error.
         Error = "error",
         /// The callee rejected the request because its queue was full.
@@ -396,7 +396,7 @@ impl Retry {
     }
 }
 
-impl Failed {
+impl FailureCondition {
     /// The failures that show that an instance is unhealthy.
     fn instance_failures() -> Vec<Self> {
         let mut failures = Self::transient_failures();

@@ -6,7 +6,8 @@ use netsplit_base::params::{self, Field, Issue, Issues, item_name, place};
 use serde_json::{Map, Value};
 
 use super::part_slider::migration::mark_sliders;
-use super::{RunLimits, Scenario, VERSION, aliases, canonical_path};
+use super::{Scenario, VERSION, aliases, canonical_path};
+use netsplit_engine::plan::RunLimits;
 
 /// A scenario's JSON, before validation. Aliases are replaced by their canonical spelling; all else is kept as given.
 #[derive(Clone, Debug)]
@@ -217,7 +218,7 @@ impl Document {
     }
 
     /// The canonical path, with the index of each named fault replaced by its name.
-    pub(crate) fn path_with_fault_names(&self, path: &str) -> String {
+    pub fn path_with_fault_names(&self, path: &str) -> String {
         let path = canonical_path(&self.value, path);
         let mut current = Some(&self.value);
         let mut parts = Vec::new();

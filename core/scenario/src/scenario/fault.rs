@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use netsplit_base::internal::open_tagged;
+use netsplit_base::params::example::open_tagged;
 use netsplit_base::params::{
     Field, Issues, Kind, Param, Path, Ratio, choices, declare, is_item_name, tagged,
 };
@@ -27,14 +27,14 @@ const INSTANT_DURATION: Span = Span::from_millis(1);
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fault {
     /// The fields that all faults share, such as name and start time.
-    pub occasion: Occasion,
+    pub occasion: FaultHeader,
     /// The type of fault, with its parameters.
     pub kind: FaultKind,
 }
 
 declare! {
     /// The name and start time of a fault, and whether the fault is enabled.
-    pub struct Occasion {
+    pub struct FaultHeader {
         /// Name of the fault in parameter paths, such as `outage` in `faults.outage.duration`. A parameter path refers to an unnamed
         /// fault by its zero-based index, as in `faults.0.duration`.
         name: Option<String> = None, @fixed;
@@ -66,7 +66,7 @@ tagged! {
         /// Slows instances down by multiplying their processing time by a factor.
         Slow(Slow) = "slow",
         /// Network partition: blocks messages between two groups of nodes.
-        Cut(Cut) = "cut",
+        Cut(NetworkPartition) = "cut",
         /// Adds network latency to links.
         Latency(Latency) = "latency",
         /// Increases the packet loss rate of network links.
@@ -175,7 +175,7 @@ declare! {
         /// Where chaos testing injects faults: node names, instances (`db/2`), zones (`zone:eu/a`) or regions (`region:eu`).
         targets: Vec<String>;
         /// The fault types from which chaos testing picks at random.
-        kinds: Vec<Mischief> = vec![Mischief::Crash, Mischief::Pause, Mischief::Slow];
+        kinds: Vec<ChaosFault> = vec![ChaosFault::Crash, ChaosFault::Pause, ChaosFault::Slow];
         /// Mean time between the random faults that chaos testing injects into one instance, exponentially distributed.
         every: Span = Span::from_millis(10_000), in 0.01..=86400.0;
         /// Mean duration of each random fault that chaos testing injects, exponentially distributed.
@@ -188,7 +188,7 @@ declare! {
 
 choices! {
     /// A type of fault that chaos testing can inject.
-    pub enum Mischief {
+    pub enum ChaosFault {
         /// The process crashes and connections are refused.
         Crash = "crash",
         /// The host fails and requests get no response.
@@ -233,7 +233,7 @@ declare! {
 
 declare! {
     /// Network partition: blocks messages between two groups of nodes.
-    pub struct Cut {
+    pub struct NetworkPartition {
         /// Duration of the fault. By default, the fault lasts until the end of the run. A duration of 0s disables the fault.
         lasts: Option<Span> = None, in 0.0..=86400.0;
         /// The nodes, instances, zones or regions on one side of the network partition. The target `leader:db+1` selects two replicas of the node `db`: the current leader and the replica after it in replica order.
@@ -401,7 +401,7 @@ impl Field for Fault {
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let mut object = open_tagged(value, "fault", FaultKind::WORDS, path, issues)?;
         let tag = FaultKind::read_tag(&mut object, issues)?;
-        let common_fields = Occasion::read_fields(&mut object, issues);
+        let common_fields = FaultHeader::read_fields(&mut object, issues);
         let kind = FaultKind::read_variant(tag, &mut object, issues);
         object.close(issues);
         let occasion = common_fields?;
@@ -420,7 +420,7 @@ impl Field for Fault {
     }
 
     fn schema() -> Value {
-        let occasion = Occasion::schema();
+        let occasion = FaultHeader::schema();
         let mut schema = FaultKind::schema();
         for variant in schema["oneOf"].as_array_mut().into_iter().flatten() {
             if let (Some(properties), Value::Object(common_properties)) =

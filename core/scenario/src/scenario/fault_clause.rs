@@ -6,7 +6,7 @@ use netsplit_base::unit::Unit;
 use super::fault_sentence::MESSAGE_LOSS;
 use super::phrase::region_title;
 use super::{Clock, FaultKind, Scenario, Scope};
-use crate::internal_sentence as sentence;
+use crate::sentence;
 use crate::sentence::{ARE, IS, Names, Quantity, Sentence, verb};
 
 /// What a fault does, without its time.

@@ -250,10 +250,4 @@ impl Introduction {
     pub fn of(document: &Document) -> Option<Self> {
         params::read(document.value().get(INTRODUCTION_KEY)?).ok()
     }
-
-    /// Iterates over the pages, each with its default start time.
-    pub fn timed_pages(&self) -> impl Iterator<Item = (Span, &IntroductionPage)> {
-        let end_times = self.pages.iter().map(|page| page.until);
-        [self.from].into_iter().chain(end_times).zip(&self.pages)
-    }
 }

@@ -1,7 +1,6 @@
 //! JSON with comments and trailing commas (JSONC).
 
 /// True if a scenario's text is YAML rather than JSON. To convert YAML, use `input::scenario_json` in `netsplit-interop`.
-#[doc(hidden)]
 pub fn is_yaml(text: &str) -> bool {
     let text = text.trim_start_matches('\u{feff}').trim_ascii_start();
     match text.as_bytes() {
@@ -17,7 +16,6 @@ pub fn is_yaml(text: &str) -> bool {
 }
 
 /// Converts `text` to strict JSON. Comments and trailing commas become spaces, so every other byte keeps its offset.
-#[doc(hidden)]
 pub fn strict_json(text: &str) -> String {
     let mut json = String::with_capacity(text.len());
     let mut rest = text;

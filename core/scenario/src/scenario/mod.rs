@@ -7,50 +7,49 @@
 
 mod accepts;
 pub(crate) mod aliases;
-pub(crate) mod beat;
-pub(crate) mod built_in;
+pub mod beat;
+pub mod built_in;
 pub(crate) mod call;
 pub(crate) mod challenge;
 mod control;
-pub(crate) mod control_target;
+pub mod control_target;
 pub mod diff;
 pub(crate) mod document;
 mod fault;
-pub(crate) mod fault_clause;
-pub(crate) mod fault_sentence;
+pub mod fault_clause;
+pub mod fault_sentence;
 mod field;
 mod global;
 mod health;
-pub(crate) mod introduction;
+pub mod introduction;
 mod json;
 mod jsonc;
 pub(crate) mod lab;
 mod labels;
-pub(crate) mod lesson;
+pub mod lesson;
 mod limit;
 mod lines;
-pub(crate) mod needs;
+pub mod needs;
 mod network;
 mod node;
-pub(crate) mod only_instance;
+pub mod only_instance;
 mod parameter;
-pub(crate) mod part_slider;
-#[doc(hidden)]
-pub(crate) mod pattern;
-pub(crate) mod phrase;
+pub mod part_slider;
+pub mod pattern;
+pub mod phrase;
 pub(crate) mod positions;
 mod provenance;
-pub(crate) mod question;
+pub mod question;
 mod queueing;
 pub(crate) mod recorded;
-pub(crate) mod reserved;
-pub(crate) mod scenario_text;
-pub(crate) mod settings;
+pub mod reserved;
+pub mod scenario_text;
+pub mod settings;
 pub(crate) mod standard;
 mod step;
 mod step_order;
 mod store;
-pub(crate) mod typed;
+pub mod typed;
 mod unknown_keys;
 mod workload;
 
@@ -58,48 +57,50 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-pub use accepts::Accepts;
+pub use accepts::ConnectionLimit;
+pub use aliases::shorthands::with_units;
+pub use aliases::standard::{standard_entry, standard_path, standardized};
+pub use aliases::table::{KEYS, Key};
 pub use aliases::{canonical_key, canonical_path, source_path};
 pub use call::{
-    Active, Balance, Budget, Call, Eject, Failed, Fallback, Growth, Hedge, Jitter, Retry,
-    RetryHost, Tokens,
+    ActiveRetryLimit, Balance, Budget, Call, FailureCondition, Fallback, Growth, Hedge, Jitter,
+    OutlierDetection, Retry, RetryHost, RetryTokens, policy_phrases,
 };
 pub use control::{ControlState, Widget, controls};
 pub(crate) use control::{assign_text, may_set, numeric_kind, unmet_condition};
-pub use document::{Document, LONGEST};
+pub use document::{Document, LONGEST, Origin, value_at};
 pub use fault::{
-    Chaos, Clock, Crash, Cut, Errors, Fault, FaultKind, Flush, Latency, Loss, Mischief, Occasion,
-    Outages, Pause, Restart, Rollout, Scope, Set, Slow,
+    Chaos, ChaosFault, Clock, Crash, Errors, Fault, FaultHeader, FaultKind, Flush, Latency, Loss,
+    NetworkPartition, Outages, Pause, Restart, Rollout, Scope, Set, Slow,
 };
 pub use global::{Global, StandardSlider};
 pub use health::{CheckType, HealthCheck, Probe};
 pub use json::read as read_json;
 pub use jsonc::{is_yaml, strict_json};
 pub use lab::{
-    Choice, Claim, Control, Cue, Objective, SourceColumn, SourceRow, SourceTable, StepTarget,
-    Story, Tab, Tries, Try,
+    Choice, Claim, Control, Cue, DIAGRAM, Objective, SourceColumn, SourceRow, SourceTable,
+    StepTarget, Story, Tab, Tries, Try, fault_starts,
 };
 pub use labels::none_label;
 pub use limit::{Adaptive, LeakyBucket, Limit, Throttle, TokenBucket, Window};
 pub use lines::{line_of, located, position_of};
-pub use netsplit_engine::plan::RunLimits;
 pub use network::{Link, Network, Transport};
-pub use node::{Common, Kind, Node, Place};
+pub use node::{Kind, Node, NodeAppearance, Place};
 pub(crate) use parameter::unknown_path_error;
 pub use parameter::{differences, parameters};
-#[doc(hidden)]
-pub use positions::POSITIONS;
+pub use positions::{POSITIONS, moves_since};
 pub use provenance::Provenance;
-pub use queueing::{CoDel, Order, Queueing};
-pub(crate) use standard::control_names;
-pub use standard::{global_controls, standard_among, standard_controls};
+pub use queueing::{CoDel, QueueOrder, Queueing};
+pub use standard::{control_names, global_controls, standard_among, standard_controls};
 pub use step::{
     Arm, AsyncSteps, Cached, CorrelatedWait, CorrelatedWork, EndpointCall, FanOut, Locked,
     OnCacheError, OnWrite, ParallelSteps, Publish, Repeat, Step, StepLists, Steps, Transaction,
     TryElse,
 };
 pub use store::Replication;
-pub use workload::{Arrivals, Closed, Deed, Mix, Open, Ramp, RequestType, Spike, Workload};
+pub use workload::{
+    Arrivals, Closed, Mix, Open, Ramp, RequestOperation, RequestType, Spike, Workload,
+};
 
 use netsplit_base::params::{self, Field, Issues, Path, declare};
 use netsplit_base::time::Span;
@@ -164,7 +165,6 @@ pub fn schema() -> Value {
 /// The scenario format's JSON Schema with canonical names only, for reference documentation and editor completion.
 ///
 /// A key or option that has aliases lists them under `spellings`, with the preferred spelling first.
-#[doc(hidden)]
 pub fn annotated_schema() -> Value {
     let mut schema = Scenario::schema();
     aliases::annotate_spellings(&mut schema);

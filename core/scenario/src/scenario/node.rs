@@ -2,7 +2,7 @@
 //!
 //! Each node kind declares its parameters in its folder of `node_kinds`. The common fields are declared here.
 
-use netsplit_base::internal::open_tagged;
+use netsplit_base::params::example::open_tagged;
 use netsplit_base::params::{self, Field, Issues, Param, Path, declare, tagged};
 use serde_json::Value;
 
@@ -68,7 +68,7 @@ tagged! {
 
 declare! {
     /// The label and position of a node.
-    pub struct Common {
+    pub struct NodeAppearance {
         /// The node's label in the architecture diagram. The label defaults to the node's name.
         label: Option<String> = None;
         /// Position of the node in the architecture diagram. By default, nodes are laid out automatically.
@@ -90,7 +90,7 @@ declare! {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Node {
     /// The fields that all nodes share, such as the label.
-    pub common: Common,
+    pub common: NodeAppearance,
     /// The node's kind, with the parameters of that kind.
     pub kind: Kind,
 }
@@ -112,7 +112,7 @@ impl Field for Node {
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let mut object = open_tagged(value, "kind", Kind::WORDS, path, issues)?;
         let tag = Kind::read_tag(&mut object, issues)?;
-        let common = Common::read_fields(&mut object, issues);
+        let common = NodeAppearance::read_fields(&mut object, issues);
         let kind = Kind::read_variant(tag, &mut object, issues);
         object.close(issues);
         Some(Self { common: common?, kind: kind? })
@@ -129,7 +129,7 @@ impl Field for Node {
 
     fn schema() -> Value {
         let mut schema = Kind::schema();
-        let common = Common::schema();
+        let common = NodeAppearance::schema();
         for variant in schema["oneOf"].as_array_mut().into_iter().flatten() {
             let common_properties = common["properties"].as_object().into_iter().flatten();
             for (name, property) in common_properties {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::NameSource;
+use netsplit_base::params::NameSource;
 use netsplit_base::params::{
     Field, Issue, Issues, Kind, Param, STANDARD_TERMS, is_same_term, join_names, shorten,
     unknown_key,

@@ -50,7 +50,11 @@ impl Segment {
 }
 
 /// Calls `visit` with each value that a pattern matches.
-pub fn each_value(value: &mut Value, pattern: &[Segment], visit: &mut dyn FnMut(&mut Value)) {
+pub(crate) fn each_value(
+    value: &mut Value,
+    pattern: &[Segment],
+    visit: &mut dyn FnMut(&mut Value),
+) {
     let Some((segment, rest)) = pattern.split_first() else {
         return visit(value);
     };

@@ -64,7 +64,6 @@ impl Document {
     }
 
     /// The `(path, value)` of each scalar at or below `path` that is written in the scenario but marked as the importer's guess.
-    #[doc(hidden)]
     pub fn assumed_values(&self, path: &str) -> Vec<(String, &Value)> {
         let keys: Vec<_> = match self.get(path) {
             Some(Value::Object(map)) if !map.is_empty() => map.keys().cloned().collect(),

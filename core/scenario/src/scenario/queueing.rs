@@ -7,7 +7,7 @@ declare! {
     /// The queue discipline for requests that wait for a thread.
     pub struct Queueing {
         /// The order in which waiting requests get a thread.
-        order: Order = Order::Fifo;
+        order: QueueOrder = QueueOrder::Fifo;
         /// Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target.
         /// Off if omitted.
         codel: Option<CoDel> = None;
@@ -26,7 +26,7 @@ declare! {
 
 choices! {
     /// The order in which waiting requests get a thread.
-    pub enum Order {
+    pub enum QueueOrder {
         /// First in, first out.
         Fifo = "fifo",
         /// Last in, first out.

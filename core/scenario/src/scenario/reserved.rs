@@ -9,7 +9,6 @@ const RESERVED_VIEW_NAMES: [&str; 9] =
 pub const RESERVED_NAMES: [&str; 5] = ["lab", "seed", "t", "e", "x"];
 
 /// True if `name` is a reserved URL parameter, which a lab's controls (sliders and switches) cannot use as a name.
-#[doc(hidden)]
 pub fn is_reserved(name: &str) -> bool {
     RESERVED_VIEW_NAMES.contains(&name) || RESERVED_NAMES.contains(&name)
 }

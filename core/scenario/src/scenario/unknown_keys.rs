@@ -1,7 +1,7 @@
 //! Improves "unknown key" errors using the object's aliases, which its declared struct does not know about.
 
-use netsplit_base::internal::{MAX_LISTED_NAMES, nearest_key};
 use netsplit_base::params::{Issues, STANDARD_TERMS, is_same_term, shorten, unknown_key};
+use netsplit_base::params::{MAX_LISTED_NAMES, nearest_key};
 use serde_json::Value;
 
 use super::aliases;

@@ -54,7 +54,7 @@ declare! {
         requests: Option<u32> = None, in 1.0..=1e9, @fixed;
         /// A user journey: the sequence of reads and writes that each user repeats. Without a journey, each user picks operations at
         /// random according to `mix`.
-        journey: Vec<Deed> = Vec::new(), @fixed;
+        journey: Vec<RequestOperation> = Vec::new(), @fixed;
         /// Read-your-writes tokens: each read carries a token that identifies the user's last acknowledged write. A projection (read model) delays a read until the projection has applied the write that the read's token identifies. Only projections honour read-your-writes tokens;
         /// all other nodes ignore them.
         tokens: bool = false;
@@ -91,7 +91,7 @@ declare! {
     /// A request type, such as one page of a site.
     pub struct RequestType {
         /// Whether requests of this type are reads or writes.
-        does: Deed = Deed::Read;
+        does: RequestOperation = RequestOperation::Read;
         /// Relative weight of this request type in a client's traffic.
         share: f64 = 1.0, in 0.0..=1e6;
         /// Number of distinct keys that requests of this type access. If it keeps its default, the client's `mix.keys` applies.
@@ -129,7 +129,7 @@ declare! {
 
 choices! {
     /// Operation of a request.
-    pub enum Deed {
+    pub enum RequestOperation {
         /// Reads a key.
         Read = "read",
         /// Writes a key.
@@ -170,13 +170,13 @@ impl Workload {
         let type_names = &self.mix().requests;
         match self {
             Self::Closed(Closed { journey, .. }) if !journey.is_empty() => {
-                journey.contains(&Deed::Write)
+                journey.contains(&RequestOperation::Write)
             }
             Self::Open(_) | Self::Closed(_) if type_names.is_empty() => self.mix().reads.0 < 1.0,
             Self::Open(_) | Self::Closed(_) => type_names
                 .iter()
                 .filter_map(|name| types.get(name))
-                .any(|request_type| request_type.does == Deed::Write),
+                .any(|request_type| request_type.does == RequestOperation::Write),
         }
     }
 

@@ -22,14 +22,14 @@ pub(crate) use names::is_member_noun;
 pub use names::{Names, NodeName};
 pub use quantity::Quantity;
 pub use render::{Mention, TextSpan};
-pub use verb::{ARE, DOES, HAS, IS, Verb, verb};
+pub(crate) use verb::ARE;
+pub use verb::{DOES, HAS, IS, Verb, verb};
 
 /// Builds a [`Sentence`] from words, pieces, other sentences and options of those.
 #[macro_export]
-#[doc(hidden)]
-macro_rules! internal_sentence {
+macro_rules! sentence {
     ($($fragment:expr),* $(,)?) => {
-        $crate::internal::sentence::Sentence::of(&[$(&$fragment),*])
+        $crate::sentence::Sentence::of(&[$(&$fragment),*])
     };
 }
 

@@ -4,9 +4,9 @@ use netsplit_base::topology::{NodeShape, Topology};
 use serde::{Deserialize, Serialize};
 
 use super::{Piece, Sentence};
-use crate::internal_sentence as sentence;
 use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::part_slider::PartSlider;
+use crate::sentence;
 
 /// Labels that name one member of a node, as in "Server 5", and cannot stand for all of them.
 const MEMBER_NOUNS: [&str; 5] = ["server", "node", "replica", "member", "acceptor"];

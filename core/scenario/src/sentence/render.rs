@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use netsplit_base::internal::split_metric_id;
 use netsplit_base::params::capitalize;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::Metric;
 use netsplit_base::unit::Unit;
 

@@ -20,7 +20,7 @@ pub const fn verb(present: &'static str, past: &'static str) -> Verb {
 pub const IS: Verb = verb("is", "was");
 
 /// "Are", after a plural noun.
-pub const ARE: Verb = verb("are", "were");
+pub(crate) const ARE: Verb = verb("are", "were");
 
 /// "Has", or "have" after several replicas.
 pub const HAS: Verb = verb("has", "had");

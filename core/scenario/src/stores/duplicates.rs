@@ -3,11 +3,11 @@
 //! A single process applies a write when it acknowledges it. A replicated store may apply a write and then fail to respond, or acknowledge
 //! a write and then lose it, so its data decides.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::internal::first_value;
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::{DecreeChange, Observed, written_by};
+use netsplit_engine::write_values::first_value;
 
 use crate::node_kinds::broker::transactional::is_transactional_consumer;
 use crate::stores::leadership::final_log;

@@ -1,10 +1,10 @@
 //! The acknowledged writes that stores and databases have lost, in any replication mode.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::internal::accesses;
 use netsplit_engine::observer::{Derived, EvaluationContext, Loss};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::accesses::accesses;
 use netsplit_engine::vocabulary::{Observed, Outcome, TransactionChange, written_by};
 
 use crate::node_kinds::two_phase::observer::lost_branches;

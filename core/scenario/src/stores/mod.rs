@@ -47,7 +47,7 @@ pub(crate) fn is_acknowledged_write(call: &StoreCall) -> bool {
 }
 
 /// The observers (metric, check and chart definitions) of all replication modes.
-pub const OBSERVERS: &[Observer] = &[
+pub(crate) const OBSERVERS: &[Observer] = &[
     leadership::LEADERSHIP,
     raft::observer::RAFT,
     paxos::observer::PAXOS,

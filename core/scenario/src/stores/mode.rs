@@ -34,7 +34,6 @@ pub trait StoreMode {
     }
 
     /// The words on the store's card in the architecture diagram.
-    #[doc(hidden)]
     fn role(&self) -> Role {
         Role::default()
     }

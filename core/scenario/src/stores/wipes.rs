@@ -2,12 +2,12 @@
 //!
 //! The crash of a replica that acknowledges from memory counts too, because it erases the end of its log.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::{Derived, EvaluationContext, Loss, LossDefinition, Observer};
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
 use netsplit_machines::consensus::paxos;

@@ -1,7 +1,8 @@
 //! The edits of a part's dock. Most are relative, so that two quick clicks count twice.
 
 use netsplit_base::params::{Field, Issues};
-use netsplit_scenario::internal::{Instance, stops_only_instance, value_at};
+use netsplit_scenario::scenario::only_instance::{Instance, stops_only_instance};
+use netsplit_scenario::scenario::value_at;
 use serde::{Deserialize, Serialize};
 
 use super::DraftDesign;
@@ -56,7 +57,7 @@ impl DraftDesign {
             Adjustment::Set(key, text) => {
                 let design = self.with_setting(part, key, text)?;
                 // Pruning would drop a refused policy without the reason.
-                netsplit_analysis::experiment::plan(&*design.document()?)?;
+                netsplit_scenario::runner::plan(&*design.document()?)?;
                 design
             }
             Adjustment::Count(key, change) => {
@@ -98,8 +99,8 @@ impl DraftDesign {
                 fault["target"] = instance.target(node).into();
             }
             let document = design.document().ok()?;
-            let is_valid = design.value != self.value
-                && netsplit_analysis::experiment::plan(&document).is_ok();
+            let is_valid =
+                design.value != self.value && netsplit_scenario::runner::plan(&document).is_ok();
             is_valid.then_some((design, instance))
         };
         // The planner knows which replicas have a leader.

@@ -1,7 +1,7 @@
 //! Adds a parameter to the scenario's controls, or removes it from them.
 
 use netsplit_base::params::{Issues, is_name, shorten};
-use netsplit_scenario::internal::is_reserved;
+use netsplit_scenario::scenario::reserved::is_reserved;
 use netsplit_scenario::scenario::{Document, Widget, canonical_path, parameters};
 use serde_json::{Map, Value, json};
 
@@ -15,7 +15,7 @@ const SLIDER_RANGE_FACTOR: f64 = 10.0;
 ///
 /// # Errors
 /// If the document is invalid, or refuses a setting.
-pub fn apply_fix(document: &Document, set: &[String]) -> Result<Document, Issues> {
+pub(crate) fn apply_fix(document: &Document, set: &[String]) -> Result<Document, Issues> {
     let pairs = set.iter().filter_map(|setting| setting.split_once('='));
     let settings: Vec<_> = pairs.map(|(path, text)| (path.to_owned(), text.to_owned())).collect();
     let fixed = EditCommand::Change(settings.clone()).apply_to(document)?;

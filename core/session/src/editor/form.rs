@@ -1,7 +1,8 @@
 //! The main settings of a node, a call or a saga step, as the workspace's dock shows them. Only names need typing.
 
 use netsplit_base::params::Issues;
-use netsplit_scenario::internal::{Locks, region_title, scope_title};
+use netsplit_scenario::challenge::Locks;
+use netsplit_scenario::scenario::phrase::{region_title, scope_title};
 use netsplit_scenario::scenario::{ControlState, Document, Kind, Widget, parameters};
 use serde::{Deserialize, Serialize};
 

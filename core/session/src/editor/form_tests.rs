@@ -1,6 +1,6 @@
 //! Tests of the dock's forms and their buttons.
 
-use netsplit_model::presets;
+use netsplit_labs::presets;
 use netsplit_scenario::scenario::Kind;
 
 use super::adjustment::Adjustment;
@@ -106,7 +106,7 @@ fn a_raft_store_in_three_regions_survives_the_loss_of_one() {
     {
         assert_eq!(store.value()["nodes"]["store"]["replication"]["election_timeout"], "1s");
         store.intervene(json!({ "fault": "crash", "target": "region:us", "at": "10s" }));
-        let summary = netsplit_analysis::experiment::run(&store, 1).unwrap().summary;
+        let summary = netsplit_scenario::runner::run(&store, 1).unwrap().summary;
         let leaderless = summary.metric("leaderless").unwrap().value.unwrap();
         assert!(leaderless < 5.0, "no leader for {leaderless} s");
     }
@@ -189,7 +189,7 @@ fn request_types_are_named_weighted_and_routed_by_buttons() {
         assert!(add(shop.clone(), refused).is_err(), "{refused}");
     }
     let routed = press(shop.clone(), "service->store", &["Browse"]);
-    let summary = netsplit_analysis::experiment::run(&routed, 1).unwrap().summary;
+    let summary = netsplit_scenario::runner::run(&routed, 1).unwrap().summary;
     let [requests, calls] = [0, 1].map(|route| summary.routes[route].attempts as f64);
     let ratio = requests.min(calls) / requests.max(calls);
     assert!((0.45..0.55).contains(&ratio), "{ratio}");
@@ -206,7 +206,7 @@ fn request_types_are_named_weighted_and_routed_by_buttons() {
 fn a_cache_in_front_of_a_service_is_a_cdn_that_spares_it_reads() {
     let add = Edit::Add { kind: "cache".to_owned(), at: Some("users->service".to_owned()) };
     let document = edit(&drawn(&[]), &add).unwrap().document;
-    let summary = netsplit_analysis::experiment::run(&document, 1).unwrap().summary;
+    let summary = netsplit_scenario::runner::run(&document, 1).unwrap().summary;
     let attempts = |name| summary.routes.iter().find(|route| route.route == name).unwrap().attempts;
     assert_eq!(document.value()["nodes"]["cdn"]["label"], "CDN");
     assert!(attempts("cdn->service") < attempts("users->cdn"));

@@ -1,10 +1,10 @@
 //! Adjusts the settings whose defaults would give misleading results after a node, a call or a region is added.
 
-use netsplit_analysis::experiment;
 use netsplit_base::params::{Field, Issues};
 use netsplit_base::time::Span;
-use netsplit_scenario::internal::Locks;
+use netsplit_scenario::challenge::Locks;
 use netsplit_scenario::node_kinds;
+use netsplit_scenario::runner;
 use serde_json::Value;
 
 use super::regions::region_of;
@@ -67,7 +67,7 @@ impl DraftDesign {
             design.value["calls"][format!("{from}->{to}")]["timeout"] =
                 timeout.unwrap_or(DEFAULT_TIMEOUT).to_string().into();
             // Some calls take no policies, such as those from a saga to its participants.
-            if let Ok(plan) = experiment::plan(&*design.document()?) {
+            if let Ok(plan) = runner::plan(&*design.document()?) {
                 self = Self { plan: Some(plan.into()), ..design };
             }
         }

@@ -2,10 +2,12 @@
 
 use std::cell::OnceCell;
 
-use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, place};
-use netsplit_scenario::internal::{PartSlider, dangling_controls, standard_path};
+use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::control_target::dangling_controls;
+use netsplit_scenario::scenario::part_slider::PartSlider;
+use netsplit_scenario::scenario::standard_path;
 use serde_json::Value;
 
 use super::DraftDesign;
@@ -27,7 +29,7 @@ impl DraftDesign {
         let original_issues = OnceCell::new();
         loop {
             let document = self.document()?;
-            let issues = match experiment::plan(&document) {
+            let issues = match runner::plan(&document) {
                 Ok(_) if self.drop_dangling_control(&document) => continue,
                 Ok(plan) => {
                     self.plan = Some(plan.into());
@@ -36,7 +38,7 @@ impl DraftDesign {
                 Err(issues) => issues,
             };
             let existing_issues = original_issues
-                .get_or_init(|| experiment::plan(&self.original).err().unwrap_or_default());
+                .get_or_init(|| runner::plan(&self.original).err().unwrap_or_default());
             let is_new = |path: &&str| {
                 existing_issues.0.iter().all(|old| section_name(&old.path) != section_name(path))
             };

@@ -3,16 +3,16 @@
 //! An edit is a patch to the document that the planner validates. The editor has no rules of its own; `refusal` words the planner's errors for the diagram.
 //! Removing a node also removes the faults, controls and objectives that refer to it. `side_effects` reports all that an edit does unasked.
 
-pub(crate) mod adjustment;
+pub mod adjustment;
 mod cdn;
 pub(crate) mod controls;
-pub(crate) mod form;
+pub mod form;
 #[cfg(test)]
 mod form_tests;
 mod implied_settings;
 mod leftovers;
 pub(crate) mod naming;
-pub(crate) mod operations;
+pub mod operations;
 mod palette;
 pub(crate) mod placement;
 mod provenance;
@@ -21,8 +21,8 @@ mod refusal;
 mod regions;
 mod request_types;
 mod side_effects;
-pub(crate) mod slo_choices;
-pub(crate) mod steps;
+pub mod slo_choices;
+pub mod steps;
 #[cfg(test)]
 mod tests;
 mod wiring;
@@ -31,7 +31,7 @@ pub(crate) mod zones;
 pub use palette::{Palette, Part, Wire, palette};
 pub use provenance::provenance;
 pub(crate) use provenance::update_provenance;
-pub use zones::Zones;
+pub use zones::{Zones, fault_domains};
 
 use std::cell::RefCell;
 use std::rc::Rc;

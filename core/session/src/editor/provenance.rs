@@ -1,7 +1,7 @@
 //! Keeps a scenario's `provenance` correct while the scenario is edited.
 
 use netsplit_base::params::Field;
-use netsplit_scenario::internal::settings::Setting;
+use netsplit_scenario::scenario::settings::Setting;
 use netsplit_scenario::scenario::{Document, Provenance, diff};
 use serde_json::{Map, Value};
 

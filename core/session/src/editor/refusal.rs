@@ -39,7 +39,7 @@ impl DraftDesign {
     /// The refusal of an edit of this design. The editor's own `issues`, which have no path, stay unless a rule explains more.
     pub(super) fn refusal(&self, edit: &Edit, issues: Issues) -> Issues {
         // The page lists the errors of a design that was invalid before.
-        if netsplit_analysis::experiment::plan(&self.original).is_err() {
+        if netsplit_scenario::runner::plan(&self.original).is_err() {
             return issues;
         }
         let label = |name: &str| self.node_label(name);

@@ -1,15 +1,18 @@
 //! The SLOs that a design can get by pointing: its metrics by request type and topic, and its checks, with their current values.
 
+use netsplit_analysis::distinct::distinct;
 use netsplit_analysis::experiment;
-use netsplit_analysis::internal::distinct;
-use netsplit_base::internal::split_metric_id;
 use netsplit_base::params::Issues;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::sort;
 use netsplit_base::summary::{Metric, Polarity, Summary};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::{Declaration, is_accounting, scope_title, value_text};
+use netsplit_scenario::censoring::value_text;
+use netsplit_scenario::evaluation::accounting::is_accounting;
+use netsplit_scenario::results::Declaration;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::phrase::scope_title;
 
 use crate::session::checks::{checks, outcome_word};
 
@@ -164,6 +167,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use netsplit_scenario::runner;
 
     fn run(slos: &[&str]) -> (Summary, Vec<SloTable>) {
         let document = Document::from_value(json!({
@@ -182,7 +186,7 @@ mod tests {
             "faults": [{ "fault": "errors", "target": "api", "share": "20%", "at": "3s", "duration": "2s" }],
         }))
         .unwrap();
-        let summary = experiment::run(&document, 1).unwrap().summary;
+        let summary = runner::run(&document, 1).unwrap().summary;
         let tables = slo_choices(&summary, &topic_metrics(&document, 1).unwrap());
         (summary, tables)
     }

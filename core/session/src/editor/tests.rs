@@ -1,7 +1,7 @@
 //! Tests that every edit gives a runnable scenario or a clear error.
 
-use netsplit_analysis::experiment;
-use netsplit_model::presets;
+use netsplit_labs::presets;
+use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Kind;
 use serde_json::json;
 
@@ -85,7 +85,7 @@ fn edits_build_a_complete_architecture() {
     assert_eq!(call_names(&with_balancer.document), expected);
     let timeout = with_balancer.document.get("calls.users->balancer.timeout");
     assert_eq!(timeout, Some(&Value::from("1s")));
-    let summary = experiment::summarise(&with_balancer.document, 1).unwrap();
+    let summary = runner::summarise(&with_balancer.document, 1).unwrap();
     assert!(summary.notices.is_empty(), "{:?}", summary.notices);
 }
 
@@ -198,7 +198,7 @@ fn removing_a_node_drops_the_items_that_refer_to_it() {
 
 #[test]
 fn a_control_is_removed_with_its_node() {
-    let lab = netsplit_model::presets::first().document();
+    let lab = netsplit_labs::presets::first().document();
     let with_control = edit(&lab, &Edit::Control("nodes.db.concurrency".into())).unwrap().document;
     assert!(with_control.text().contains("nodes.db.concurrency"));
     let without_node = edit(&with_control, &Edit::Remove("db".into())).unwrap().document;
@@ -381,7 +381,7 @@ fn reads_and_writes_take_separate_paths() {
     let unrestricted = add_node(&with_store, "broker", Some("service")).document;
     let read_only_store = restrict_call(&unrestricted, "service->store", "Reads only");
     let split_design = restrict_call(&read_only_store, "service->broker", "Writes only");
-    let summary = experiment::summarise(&split_design, 1).unwrap();
+    let summary = runner::summarise(&split_design, 1).unwrap();
     let attempts = |call: &str| {
         summary.routes.iter().find(|route| route.route == call).unwrap().attempts as f64
     };
@@ -433,7 +433,7 @@ fn clients_keep_sending_during_a_region_outage() {
     assert_eq!(targets, ["region:home", "region:us", "zone:home/a", "zone:us/a"]);
     document
         .intervene(json!({ "fault": "crash", "scope": "host", "at": "0s", "target": targets[0] }));
-    let summary = experiment::summarise(&document, 1).unwrap();
+    let summary = runner::summarise(&document, 1).unwrap();
     assert!(summary.metric("goodput").unwrap().value > Some(45.0));
 }
 
@@ -444,7 +444,7 @@ fn new_nodes_join_the_region_of_the_design() {
         document.set(&format!("nodes.{node}.zone"), json!("eu/a")).unwrap();
     }
     for kind in Kind::WORDS {
-        let plan = experiment::plan(&add_node(&document, kind, Some("service")).document).unwrap();
+        let plan = runner::plan(&add_node(&document, kind, Some("service")).document).unwrap();
         assert!(
             plan.shape.topology.processes.iter().all(|process| process.zone == "eu/a"),
             "{kind}"
@@ -472,7 +472,7 @@ fn a_saga_gets_writes_and_its_form_sets_compensations_and_order() {
         saga.get(STEPS).unwrap()[0],
         json!({ "call": "service2", "compensate": "service2" })
     );
-    assert!(experiment::plan(&saga).is_ok());
+    assert!(runner::plan(&saga).is_ok());
     assert!(apply(&mut saga, &format!("{STEPS}.order"), "service2").is_err());
 }
 

@@ -1,6 +1,6 @@
 //! Lists and edits the zones of a node.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Field, Issues};
 use netsplit_scenario::node_kinds;
 use netsplit_scenario::scenario::{Document, Node};

@@ -1,11 +1,13 @@
 //! The reader's last fault, and the operation that it hits.
 
-use netsplit_analysis::internal::Profile;
+use netsplit_analysis::diagnosis::Profile;
 use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::time::Instant;
-use netsplit_model::internal::ReadersFault;
-use netsplit_replay::internal::drawing::{self, Delivery, Drawing, Message};
-use netsplit_replay::internal::{Episode, Focus, Query, figure_for};
+use netsplit_labs::subject::ReadersFault;
+use netsplit_replay::figures::cursor::{Focus, Query};
+use netsplit_replay::figures::drawing::{self, Drawing};
+use netsplit_replay::figures::episode::Episode;
+use netsplit_replay::figures::message::{Delivery, Message};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::scenario::Document;
 use serde_json::Value;
@@ -120,7 +122,7 @@ impl<'a> Action<'a> {
     fn scene_of(&self, picker: &WitnessPicker<'_>, focus: Focus) -> Option<ActionScene> {
         let episode = picker.episode(focus)?;
         let query = Query::following(picker.figure, Some(focus));
-        let figure = figure_for(self.replay, &query, Instant(self.at.0 - 1))?;
+        let figure = self.replay.figure_for(&query, Instant(self.at.0 - 1))?;
         let drawing = drawing::of(&figure).clone();
         let lost_message = drawing.all_messages().find(|message| self.loses(message)).cloned();
         Some(ActionScene { episode, drawing, lost_message })

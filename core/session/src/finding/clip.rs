@@ -4,9 +4,12 @@ mod beats;
 mod rest;
 
 use netsplit_base::time::{Instant, Span};
-use netsplit_replay::internal::{Episode, Example, Focus, LINK_PRECISION, Occurrence, Query};
-use netsplit_scenario::internal::{DIAGRAM, ResolvedPage};
+use netsplit_replay::figures::cursor::{Focus, LINK_PRECISION, Query};
+use netsplit_replay::figures::episode::Episode;
+use netsplit_replay::figures::example::{Example, Occurrence};
+use netsplit_scenario::scenario::DIAGRAM;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::introduction::ResolvedPage;
 use serde::{Deserialize, Serialize};
 
 use super::FindingOptions;

@@ -1,12 +1,14 @@
 //! How operations end, and the first operation whose ending a change has moved.
 
-use netsplit_analysis::internal::{Attribution, Profile};
+use netsplit_analysis::diagnosis::{Attribution, Profile};
 use netsplit_base::sort;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
-use netsplit_replay::internal::{Ending, Episode, Example, FinalState, Focus, episode, occurrence};
+use netsplit_replay::figures::cursor::Focus;
+use netsplit_replay::figures::episode::{Ending, Episode, FinalState};
+use netsplit_replay::figures::example::Example;
 use netsplit_replay::replay::Replay;
-use netsplit_scenario::internal::cause::stale_reads;
+use netsplit_scenario::evaluation::stores::stale_causes::stale_reads;
 
 use super::clip::episode_time_range;
 use super::witness::WitnessPicker;
@@ -61,7 +63,8 @@ impl<'a> Endings<'a> {
     pub(super) fn in_figure(&self, figure: &str, focus: Focus) -> Option<Ending> {
         let current = self.of_request(focus)?;
         Some(
-            episode(self.replay, figure, focus)
+            self.replay
+                .episode(figure, focus)
                 .and_then(|drawn| drawn.transaction)
                 .unwrap_or(current),
         )
@@ -94,8 +97,8 @@ impl WitnessPicker<'_> {
         earlier: (&Plan, &Replay),
     ) -> Option<Example> {
         kept.focus.request.filter(|_| kept.moment.is_none())?;
-        let drawn = occurrence(self.replay, self.figure, kept)?.episode;
-        let drawn_before = occurrence(earlier.1, self.figure, kept)?.episode;
+        let drawn = self.replay.occurrence(self.figure, kept)?.episode;
+        let drawn_before = earlier.1.occurrence(self.figure, kept)?.episode;
         let runs = [(shown.plan(), self.replay), earlier].map(|run| Endings::of(run, shown));
         let endings_of = |focus| {
             let [now, then] = runs.each_ref().map(|run| match drawn.transaction {

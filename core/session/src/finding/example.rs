@@ -1,9 +1,11 @@
 //! Keeps the example of a screen when a setting changes, and tells whether it shows the harm that the statement speaks of.
 
-use netsplit_analysis::internal::{Attribution, Profile};
+use netsplit_analysis::diagnosis::{Attribution, Profile};
 use netsplit_base::time::Instant;
-use netsplit_replay::internal::{CauseKey, Example, drawing, figure_for, occurrence};
-use netsplit_scenario::internal::cause::{Harm, Part, Witness};
+use netsplit_replay::figures::causes::CauseKey;
+use netsplit_replay::figures::drawing;
+use netsplit_replay::figures::example::Example;
+use netsplit_scenario::cause::{Harm, Part, Witness};
 
 use super::clip::Clip;
 use super::witness::WitnessPicker;
@@ -11,7 +13,7 @@ use super::witness::WitnessPicker;
 impl WitnessPicker<'_> {
     /// The loop of an example that was chosen in another run.
     pub(super) fn kept_clip(&self, example: Example) -> Clip {
-        self.timing.clip_for_example(example, occurrence(self.replay, self.figure, example))
+        self.timing.clip_for_example(example, self.replay.occurrence(self.figure, example))
     }
 
     /// Makes what a new loop shows its example.
@@ -20,10 +22,10 @@ impl WitnessPicker<'_> {
             return clip;
         }
         let still = Instant::from_secs(clip.still);
-        let figure = figure_for(self.replay, &clip.query(self.figure, clip.still, false), still);
+        let figure = self.replay.figure_for(&clip.query(self.figure, clip.still, false), still);
         let drawn = figure.and_then(|figure| drawing::of(&figure).example);
         let mut example = drawn.unwrap_or(Example::at(still));
-        let episode = occurrence(self.replay, self.figure, example).map(|found| found.episode);
+        let episode = self.replay.occurrence(self.figure, example).map(|found| found.episode);
         let shows_outcome = episode.is_some_and(|episode| {
             let is_operation = episode.is_excerpt || episode.focus.request.is_some();
             is_operation && !episode.pace.is_empty() && episode.still == still

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::internal::{ReviewJob, StoredRun};
-use netsplit_scenario::internal::sentence::Sentence;
+use netsplit_analysis::diagnosis::review::ReviewJob;
+use netsplit_analysis::experiment::store::StoredRun;
+use netsplit_scenario::sentence::Sentence;
 
 use super::opening::run_of;
 

@@ -1,11 +1,11 @@
 //! The figure and the setting that belong to a cause.
 
-use netsplit_analysis::internal::mechanism_settings;
+use netsplit_analysis::diagnosis::fix::mechanisms::mechanism_settings;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_replay::figures::FigureName;
-use netsplit_scenario::internal::cause::{Cause, Delay, Family, Harm, Mechanism, Place};
-use netsplit_scenario::internal::{PartSlider, fault_values};
+use netsplit_scenario::cause::{Cause, Delay, Family, Harm, Mechanism, Place};
+use netsplit_scenario::scenario::part_slider::{PartSlider, fault_values};
 use netsplit_scenario::scenario::{ControlState, Document, parameters};
 
 use crate::session::simple_view::is_slider;

@@ -18,36 +18,38 @@
 //! | `opening` | diagnoses a custom design, as `netsplit run` does |
 //! | `impact` | measures what the incidents of a custom design did |
 
-pub(crate) mod action;
-pub(crate) mod clip;
+pub mod action;
+pub mod clip;
 mod endings;
 mod example;
 mod impact;
 mod mechanisms;
-pub(crate) mod opening;
-pub(crate) mod outcome;
+pub mod opening;
+pub mod outcome;
 mod page;
 mod search;
-pub(crate) mod statement;
-pub(crate) mod subjects;
+pub mod statement;
+pub mod subjects;
 mod witness;
 
 use std::sync::Arc;
 
-use netsplit_analysis::internal::{
-    Change, ChangeStudy, Detail, PlannedRun, Profile, RunStore, Scope,
-};
-use netsplit_base::internal::Caveat;
+use netsplit_analysis::diagnosis::{Change, ChangeStudy, Profile, Scope};
+use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunStore};
+use netsplit_base::caveat::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_model::internal::Subject;
-use netsplit_replay::internal::{Example, Highlight, set_highlight};
+use netsplit_labs::subject::Subject;
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_replay::figures::example::Example;
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::sentence::Sentence;
-use netsplit_scenario::internal::{Lesson, ResolvedPage, is_lab};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::built_in::is_lab;
+use netsplit_scenario::scenario::introduction::ResolvedPage;
+use netsplit_scenario::scenario::lesson::Lesson;
+use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
 use crate::session::Design;
@@ -105,7 +107,7 @@ impl FindingOptions {
     }
 
     /// The id of the metric or verdict of an own design's selected SLO, if that has failed.
-    pub fn failed_slo(&self) -> Option<&str> {
+    pub(crate) fn failed_slo(&self) -> Option<&str> {
         self.scorecard.as_ref()?.failed_slo.as_deref()
     }
 
@@ -367,7 +369,7 @@ impl FindingJob {
         }
         let diagnosed = DiagnosedRun::of(shown, inputs.brief.failed_slo());
         if let Some(run) = diagnosed {
-            set_highlight(replay, &run.shown().highlight);
+            replay.set_highlight(&run.shown().highlight);
         }
         let search = FindingSearch::new(inputs, replay, profiles, study.focus.first())
             .with_diagnosis(diagnosed);

@@ -2,16 +2,20 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::internal::{CauseChain, DiagnosisJob, RunDiagnosis, StoredRun, distinct};
+use netsplit_analysis::diagnosis::CauseChain;
+use netsplit_analysis::diagnosis::sliced::{DiagnosisJob, RunDiagnosis};
+use netsplit_analysis::distinct::distinct;
+use netsplit_analysis::experiment::store::StoredRun;
 use netsplit_base::sort;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_replay::internal::drawing::{Label, Style};
-use netsplit_replay::internal::{DiagnosedFault, Highlight};
-use netsplit_scenario::internal::cause::{Delay, Harm, Place, Witness};
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_replay::figures::architecture::highlight::{DiagnosedFault, Highlight};
+use netsplit_replay::figures::drawing::{Label, Style};
+use netsplit_scenario::cause::{Delay, Harm, Place, Witness};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
 /// Occurrences of a cause that are closer than this fraction of the run belong to one period. The moment is as far into the first period.

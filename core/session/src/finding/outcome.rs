@@ -3,17 +3,19 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use netsplit_analysis::internal::{Detail, RunKey, RunStore, first_that_fits};
+use netsplit_analysis::diagnosis::first_that_fits;
+use netsplit_analysis::experiment::store::{Detail, RunKey, RunStore};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_replay::internal::{Ending, FinalState};
+use netsplit_replay::figures::episode::{Ending, FinalState};
 use netsplit_replay::replay::Replay;
-use netsplit_scenario::internal::cause::{Vacancy, vacancies};
-use netsplit_scenario::internal::sentence::sentence;
+use netsplit_scenario::cause::Vacancy;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence;
+use netsplit_scenario::stores::leadership::vacancies::vacancies;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! The loop of a page of an introduction, before and after the reader's change.
 
 use netsplit_base::time::Instant;
-use netsplit_replay::internal::{Example, occurrence};
+use netsplit_replay::figures::example::Example;
 
 use super::FindingInputs;
 use super::clip::Clip;
@@ -30,7 +30,7 @@ impl WitnessPicker<'_> {
         let mut example = kept.or_else(|| self.with_example(clip.clone()).example())?;
         example.moment = Some(still);
         let mut anchor = still;
-        if let Some(found) = occurrence(self.replay, self.figure, example) {
+        if let Some(found) = self.replay.occurrence(self.figure, example) {
             if kept.is_some() && (found.is_substitute || found.still != still) {
                 return None;
             }

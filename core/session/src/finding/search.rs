@@ -1,16 +1,22 @@
 //! Selects the cause that a screen shows, among the causes of the change and of the screen's metrics.
 
-use netsplit_analysis::internal::{Attribution, Change, Profile, RunStore, unset_defaults};
+use netsplit_analysis::diagnosis::answer::unset_defaults;
+use netsplit_analysis::diagnosis::{Attribution, Change, Profile};
+use netsplit_analysis::experiment::store::RunStore;
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Polarity, Summary};
 use netsplit_base::time::Instant;
-use netsplit_model::internal::Subject;
-use netsplit_replay::internal::drawing::Style;
-use netsplit_replay::internal::{Example, Focus, SYSTEM};
+use netsplit_labs::subject::Subject;
+use netsplit_replay::figures::cursor::Focus;
+use netsplit_replay::figures::drawing::Style;
+use netsplit_replay::figures::example::Example;
+use netsplit_replay::figures::system::SYSTEM;
 use netsplit_replay::replay::Replay;
-use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism, Witness};
-use netsplit_scenario::internal::sentence::Sentence;
-use netsplit_scenario::internal::{DIAGRAM, Lesson, is_lab};
+use netsplit_scenario::cause::{Delay, Harm, Mechanism, Witness};
+use netsplit_scenario::scenario::DIAGRAM;
+use netsplit_scenario::scenario::built_in::is_lab;
+use netsplit_scenario::scenario::lesson::Lesson;
+use netsplit_scenario::sentence::Sentence;
 
 use super::action::Action;
 use super::clip::{Clip, ClipTiming};

@@ -1,9 +1,10 @@
 //! The statement of a finding, and what must be on the screen beside it.
 
-use netsplit_analysis::internal::{Attribution, Change, Profile, fits_statement};
-use netsplit_replay::internal::CauseKey;
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_analysis::diagnosis::{Attribution, Change, Profile, fits_statement};
+use netsplit_replay::figures::causes::CauseKey;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
 use super::outcome::OperationResult;

@@ -2,7 +2,7 @@
 
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Polarity, Summary};
-use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::cause::Harm;
 use netsplit_scenario::scenario::StepTarget;
 
 use crate::session::Outline;

@@ -3,11 +3,12 @@
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Recording;
-use netsplit_replay::internal::drawing::{self, Style};
-use netsplit_replay::internal::{Episode, Focus, Query, episode, figure_for};
+use netsplit_replay::figures::cursor::{Focus, Query};
+use netsplit_replay::figures::drawing::{self, Style};
+use netsplit_replay::figures::episode::Episode;
 use netsplit_replay::replay::Replay;
-use netsplit_scenario::internal::DIAGRAM;
-use netsplit_scenario::internal::cause::Witness;
+use netsplit_scenario::cause::Witness;
+use netsplit_scenario::scenario::DIAGRAM;
 
 use super::clip::{Clip, ClipTiming, episode_time_range};
 
@@ -38,7 +39,7 @@ impl WitnessPicker<'_> {
         if self.figure == DIAGRAM {
             return Some(Episode::at(focus, focus.at));
         }
-        episode(self.replay, self.figure, focus).filter(|episode| {
+        self.replay.episode(self.figure, focus).filter(|episode| {
             !episode.is_excerpt || self.timing.can_show(episode_time_range(episode))
         })
     }
@@ -118,7 +119,7 @@ impl WitnessPicker<'_> {
 
     fn callout_style(&self, focus: Focus, at: Instant) -> Option<Style> {
         let query = Query::following(self.figure, Some(focus));
-        let figure = figure_for(self.replay, &query, at)?;
+        let figure = self.replay.figure_for(&query, at)?;
         Some(drawing::of(&figure).callout.style)
     }
 

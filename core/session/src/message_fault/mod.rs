@@ -3,17 +3,18 @@
 //! Such a fault is an ordinary fault with an exact time, so a link, a file and the CLI all give the page's run. Its name is a [`MessageRef`], from
 //! which every edit finds the message again and corrects the time. This works because the run before a fault is identical with and without it.
 
-pub(crate) mod opening;
+pub mod opening;
 mod reference;
 #[cfg(test)]
 mod released_links;
 #[cfg(test)]
 mod tests;
 
-use netsplit_analysis::internal::RunStore;
+use netsplit_analysis::experiment::store::RunStore;
 use netsplit_base::params::Issues;
 use netsplit_base::time::{Instant, Span};
-use netsplit_replay::internal::drawing::{Drawing, Message};
+use netsplit_replay::figures::drawing::Drawing;
+use netsplit_replay::figures::message::Message;
 use netsplit_scenario::scenario::{Document, read_json};
 use serde_json::{Value, json};
 

@@ -2,12 +2,12 @@
 //!
 //! A link or block that names this engine is exact, and stays as it is. A saved design opens as a link that names none.
 
-use netsplit_analysis::internal::RunStore;
+use netsplit_analysis::experiment::store::RunStore;
 use netsplit_engine::ENGINE;
+use netsplit_formats::block::revision::{pinned_engine, resolve_adjusted};
 use netsplit_formats::block::{Block, BlockError, Resolved};
-use netsplit_formats::internal::{pinned_engine, resolve_adjusted};
-use netsplit_model::internal::{CHANGED_FROM, reference_run};
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
+use netsplit_labs::link::baseline::{CHANGED_FROM, reference_run};
 use netsplit_scenario::scenario::Document;
 
 use super::{faults_of, is_message_fault, with_current_times};

@@ -5,12 +5,14 @@
 use std::sync::Arc;
 
 use netsplit_base::time::{Instant, SECOND};
-use netsplit_engine::internal::{message_kind_id, verb_id, writer_of};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::Observed;
-use netsplit_replay::internal::drawing::{Message, Transit};
-use netsplit_replay::internal::{Example, name_checksum};
+use netsplit_engine::vocabulary::stable_ids::{message_kind_id, verb_id};
+use netsplit_engine::write_values::writer_of;
+use netsplit_replay::figures::example::{Example, name_checksum};
+use netsplit_replay::figures::message::Message;
+use netsplit_replay::figures::traffic::Transit;
 use serde_json::Value;
 
 use super::MessageTiming;

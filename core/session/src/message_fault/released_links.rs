@@ -2,10 +2,10 @@
 //!
 //! Each line of `released_links.jsonl` has a link as the page shared it, and its message. Add a line for each new protocol figure; never change a line.
 
-use netsplit_analysis::internal::RunStore;
+use netsplit_analysis::experiment::store::RunStore;
 use netsplit_formats::block::Block;
-use netsplit_model::link::{Link, pack};
-use netsplit_replay::internal::drawing::Transit;
+use netsplit_labs::link::{Link, pack};
+use netsplit_replay::figures::traffic::Transit;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::experiment;
 use netsplit_base::unit::Unit;
-use netsplit_model::link::Link;
-use netsplit_model::presets;
-use netsplit_replay::internal::drawing::{self, Delivery, Stop};
-use netsplit_replay::internal::figure_for;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_replay::figures::drawing::{self, Stop};
+use netsplit_replay::figures::message::Delivery;
 use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner;
 
 use super::*;
 use crate::finding::clip::Clip;
@@ -28,7 +28,7 @@ type Drawn = (Message, Drawing);
 /// A run with the finding that the page shows for it.
 struct Screen {
     document: Document,
-    run: experiment::Run,
+    run: runner::Run,
     replay: Replay,
     brief: FindingOptions,
     finding: Finding,
@@ -36,7 +36,7 @@ struct Screen {
 
 impl Screen {
     fn of(document: Document, brief: FindingOptions) -> Self {
-        let run = experiment::run(&document, 1).unwrap();
+        let run = runner::run(&document, 1).unwrap();
         let finding = Finding::of(&document, &run, &brief).unwrap();
         let replay = Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording));
         Self { document, run, replay, brief, finding }
@@ -48,7 +48,7 @@ impl Screen {
 
     fn drawing(&self, clip: &Clip, at: f64) -> Drawing {
         let query = clip.query(&self.finding.figure, at, false);
-        drawing::of(&figure_for(&self.replay, &query, Instant::from_secs(at)).unwrap()).clone()
+        drawing::of(&self.replay.figure_for(&query, Instant::from_secs(at)).unwrap()).clone()
     }
 
     fn still(&self) -> Drawing {
@@ -95,7 +95,7 @@ impl Screen {
         Self::of(
             document,
             FindingOptions {
-                subject: netsplit_model::internal::Subject::Action((at, drawn), None),
+                subject: netsplit_labs::subject::Subject::Action((at, drawn), None),
                 ..FindingOptions::default()
             },
         )
@@ -198,7 +198,7 @@ fn every_kind_of_drawn_message_stays_lost_after_a_drag_and_in_a_link() {
     let mut checked_kinds = Vec::new();
     for preset in presets::all() {
         let document = preset.document();
-        let figure = netsplit_replay::internal::opening_figure(&document);
+        let figure = netsplit_replay::figures::opening::opening_figure(&document);
         if !PROTOCOL_FIGURES.iter().any(|family| figure.starts_with(family)) {
             continue;
         }
@@ -258,7 +258,7 @@ fn a_later_drag_reports_the_same_operation() {
         let drawn = messages.find(|(drawn, _)| drawn.name.to_lowercase().contains(message));
         let acted = lab.lose(&drawn.unwrap());
         let document = acted.changed("global.latency", "0.1ms");
-        let run = experiment::run(&document, 1).unwrap();
+        let run = runner::run(&document, 1).unwrap();
         let dragged =
             Finder::default().find(&document, &run, Some(&acted.document), &acted.brief).unwrap();
         let before =

@@ -1,6 +1,6 @@
 //! Tells a scenario's conditions, which the sides of a race share, from its design.
 
-use netsplit_scenario::internal::PartSlider;
+use netsplit_scenario::scenario::part_slider::PartSlider;
 use netsplit_scenario::scenario::{Control, Document, Scenario, canonical_path};
 
 /// True if `path` is `ancestor`, or lies below it.

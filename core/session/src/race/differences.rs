@@ -1,16 +1,17 @@
 //! The settings in which designs differ, and the names that follow from them.
 
-use netsplit_analysis::internal::distinct;
-use netsplit_base::internal::SortedMap;
+use netsplit_analysis::distinct::distinct;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::{Field, Issues, capitalize};
 use netsplit_base::sort;
-use netsplit_model::link::LONGEST_NAME;
-use netsplit_scenario::internal::settings::Setting;
-use netsplit_scenario::internal::{
-    differing_sliders, input_text, part_controls, remove_sliders, standard_path, value_at,
-};
+use netsplit_labs::link::LONGEST_NAME;
+use netsplit_scenario::editing::parts::part_controls;
 use netsplit_scenario::scenario::diff;
+use netsplit_scenario::scenario::part_slider::{differing_sliders, remove_sliders};
+use netsplit_scenario::scenario::settings::Setting;
+use netsplit_scenario::scenario::typed::input_text;
 use netsplit_scenario::scenario::{Control, Document, controls};
+use netsplit_scenario::scenario::{standard_path, value_at};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 

@@ -1,7 +1,8 @@
 //! Applies a fix to a design that may have changed since the search.
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_scenario::internal::{ScenarioText, standard_path};
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
+use netsplit_scenario::scenario::standard_path;
 use netsplit_scenario::scenario::{Document, canonical_path};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -45,7 +46,7 @@ impl PendingFix {
             changes.push(format!("{moved}={text}"));
         }
         apply_fix(current, &changes)
-            .and_then(|fixed| netsplit_analysis::experiment::plan(&fixed).map(|_| fixed))
+            .and_then(|fixed| netsplit_scenario::runner::plan(&fixed).map(|_| fixed))
             .map_err(|_| outdated("it does not fit the edited design"))
     }
 }

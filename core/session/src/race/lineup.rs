@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::internal::RunStore;
+use netsplit_analysis::experiment::store::RunStore;
 use netsplit_base::params::Issues;
-use netsplit_model::internal::{Merged, merge};
-use netsplit_scenario::internal::{ScenarioText, inherit_lab};
+use netsplit_labs::merge::{Merged, merge};
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::built_in::inherit_lab;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::conditions::{is_condition, is_set_by, is_within};

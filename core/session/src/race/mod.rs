@@ -4,14 +4,14 @@
 //! chooses the metrics to show, and `trade_off` says what each side wins.
 
 mod conditions;
-pub(crate) mod differences;
-pub(crate) mod fix;
-pub(crate) mod lineup;
-pub(crate) mod numbers;
-pub(crate) mod split;
+pub mod differences;
+pub mod fix;
+pub mod lineup;
+pub mod numbers;
+pub mod split;
 #[cfg(test)]
 mod tests;
-pub(crate) mod trade_off;
+pub mod trade_off;
 
 /// Lowers the first letter of a label for use inside a sentence, unless its first word is an acronym or a single letter.
 fn uncapitalize(label: &str) -> String {

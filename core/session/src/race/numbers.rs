@@ -1,9 +1,9 @@
 //! Chooses the metrics that best distinguish the designs in a race (a side-by-side comparison).
 
-use netsplit_analysis::internal::distinct;
+use netsplit_analysis::distinct::distinct;
 use netsplit_base::summary::{Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::cause::Family;
+use netsplit_scenario::cause::Family;
 
 use crate::finding::subjects::worst_run;
 use crate::session::checks::{Check, checks};
@@ -107,7 +107,7 @@ pub fn is_noticeable(unit: Unit, a: f64, b: f64) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_analysis::experiment;
+    use netsplit_scenario::runner;
     use netsplit_scenario::scenario::Document;
     use serde_json::json;
 
@@ -122,7 +122,7 @@ mod tests {
             "network": { "links": { "db->db": { "latency": "40ms" } } },
             "workload": { "users": { "loop": "open", "to": "db", "rate": "50/s", "mix": { "reads": "60%", "keys": 3 } } },
         });
-        experiment::summarise(&Document::from_value(scenario).unwrap(), 1).unwrap()
+        runner::summarise(&Document::from_value(scenario).unwrap(), 1).unwrap()
     }
 
     #[test]

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::experiment;
-use netsplit_analysis::internal::distinct;
+use netsplit_analysis::distinct::distinct;
 use netsplit_base::params::Issues;
-use netsplit_model::internal::merge;
-use netsplit_scenario::internal::{ScenarioText, input_text};
+use netsplit_labs::merge::merge;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
+use netsplit_scenario::scenario::typed::input_text;
 use netsplit_scenario::scenario::{Document, Widget, controls};
 use serde::{Deserialize, Serialize};
 
@@ -96,7 +97,7 @@ impl SplitRequest {
             }
         };
         let [left, right] = sides.map(|document| {
-            experiment::plan(&document)?;
+            runner::plan(&document)?;
             original.check_solution(&document)?;
             design_of(document, &original)
         });
@@ -112,7 +113,7 @@ fn overridden(document: &Document, settings: &[(String, String)]) -> Result<Docu
 fn previous_run(versions: &[ScenarioText], current: &Document, documents: &Documents) -> Document {
     let differs = |old: &Arc<Document>| {
         Differences::of(&[old, current]).is_ok_and(|found| !found.settings.is_empty())
-            && experiment::plan(old).is_ok()
+            && runner::plan(old).is_ok()
     };
     let found = versions.iter().filter_map(|text| documents.parse(text).ok()).find(differs);
     found.as_deref().unwrap_or(current).clone()
@@ -133,7 +134,7 @@ fn earlier_design(earlier: &Document, current: &Document) -> Option<Document> {
     };
     let before = merge(earlier, earlier, current, &is_shared).document;
     let differs = !Differences::of(&[&before, current]).ok()?.settings.is_empty();
-    (differs && experiment::plan(&before).is_ok()).then_some(before)
+    (differs && runner::plan(&before).is_ok()).then_some(before)
 }
 
 /// The changes of design that the lesson's steps make with one control, followed by the other positions of the lab's switches.
@@ -156,7 +157,7 @@ fn lab_choices(document: &Document) -> Result<Vec<Choice>, Issues> {
         declared
             .find(|control| control.name == setting.0 && is_design_control(&scenario, control))?;
         let other = overridden(document, std::slice::from_ref(&setting)).ok()?;
-        experiment::plan(&other).and_then(|_| document.check_solution(&other)).ok()?;
+        runner::plan(&other).and_then(|_| document.check_solution(&other)).ok()?;
         let differences = Differences::of(&[document, &other]).ok()?;
         let name = differences.names(2).pop().filter(|_| !differences.settings.is_empty())?;
         Some(Choice { name, setting })

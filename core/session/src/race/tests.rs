@@ -1,5 +1,6 @@
-use netsplit_analysis::experiment::{self, seeds};
-use netsplit_model::link::Link;
+use netsplit_analysis::experiment::seeds;
+use netsplit_labs::link::Link;
+use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
@@ -63,7 +64,7 @@ fn follow([base, forked, current]: [&Document; 3], shared: &[&str]) -> (Document
 }
 
 fn statement(documents: &[Document; 2]) -> (Vec<String>, String) {
-    let summaries = documents.each_ref().map(|side| experiment::summarise(side, 1).unwrap());
+    let summaries = documents.each_ref().map(|side| runner::summarise(side, 1).unwrap());
     let shown = race_metrics(&summaries.each_ref(), &documents[0].scenario().unwrap().story.tiles);
     let sides = documents.iter().map(|side| (side.into(), 1)).collect();
     let request = TradeOffRequest { sides, shown, events: 300_000 };

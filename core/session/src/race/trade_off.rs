@@ -2,16 +2,21 @@
 //!
 //! A side wins a result if it beats every other side by a noticeable gap, and the 95 % confidence interval of the paired difference excludes zero.
 
+use netsplit_analysis::diagnosis::MAX_SEEDS;
+use netsplit_analysis::distinct::distinct;
+use netsplit_analysis::experiment::lower_bounds::LowerBounds;
 use netsplit_analysis::experiment::seeds::{self, Estimate, PairedComparison, RunResults};
-use netsplit_analysis::internal::{LowerBounds, MAX_SEEDS, distinct};
-use netsplit_base::internal::{COMPARISON_SIGNS, result_id};
 use netsplit_base::params::Issues;
+use netsplit_base::result_names::{COMPARISON_SIGNS, result_id};
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Polarity};
 use netsplit_base::unit::Unit;
+use netsplit_scenario::cause::{Family, Harm};
+use netsplit_scenario::censoring::value_text;
 use netsplit_scenario::evaluation;
-use netsplit_scenario::internal::cause::{Family, Harm};
-use netsplit_scenario::internal::{Declaration, ScenarioText, is_accounting, value_text};
+use netsplit_scenario::evaluation::accounting::is_accounting;
+use netsplit_scenario::results::Declaration;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::numbers::{GENERAL_METRICS, PROTOCOL_PRICES, is_noticeable};

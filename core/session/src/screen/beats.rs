@@ -1,9 +1,9 @@
 //! Ties the statement to the marks of the figure that it names.
 
 use netsplit_base::summary::Summary;
-use netsplit_model::internal::View;
-use netsplit_replay::internal::{Beat, Beats};
-use netsplit_scenario::internal::sentence::{Mention, Sentence};
+use netsplit_labs::view::View;
+use netsplit_replay::figures::beats::{Beat, Beats};
+use netsplit_scenario::sentence::{Mention, Sentence};
 
 use super::{Results, Statement, current_finding};
 

@@ -1,7 +1,7 @@
 //! The line that sums up the checks. In a lab, it names only the checks that the screen is about.
 
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_model::internal::View;
+use netsplit_labs::view::View;
 use netsplit_scenario::scenario::StepTarget;
 
 use super::{Lesson, Venue};

@@ -1,6 +1,6 @@
 //! The heading of a screen.
 
-use netsplit_model::internal::View;
+use netsplit_labs::view::View;
 
 use super::task::StepText;
 use super::{Lesson, Statement};

@@ -1,8 +1,9 @@
 //! The reader's place in a lesson, and the text that is written for it.
 
-use netsplit_analysis::internal::distinct;
+use netsplit_analysis::distinct::distinct;
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_model::internal::{Pictures, Subject, View};
+use netsplit_labs::subject::Subject;
+use netsplit_labs::view::{Pictures, View};
 
 use super::scorecard::Scorecard;
 use super::{Race, RaceKind, Results, Statement};

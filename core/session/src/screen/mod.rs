@@ -14,25 +14,28 @@
 //! | `check_line` | sums up the checks |
 
 mod beats;
-pub(crate) mod check_line;
-pub(crate) mod cue;
-pub(crate) mod heading;
-pub(crate) mod lesson;
-pub(crate) mod plot;
-pub(crate) mod results;
-pub(crate) mod scorecard;
-pub(crate) mod statement;
-pub(crate) mod target;
+pub mod check_line;
+pub mod cue;
+pub mod heading;
+pub mod lesson;
+pub mod plot;
+pub mod results;
+pub mod scorecard;
+pub mod statement;
+pub mod target;
 pub(crate) mod task;
 
-use netsplit_analysis::internal::distinct;
+use netsplit_analysis::distinct::distinct;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
-use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::{Subject, View};
-use netsplit_replay::figures::Figure;
-use netsplit_replay::internal::{Beats, Example, drawing};
-use netsplit_scenario::internal::bound_prefix;
-use netsplit_scenario::internal::sentence::{Mention, Quantity, Sentence, sentence};
+use netsplit_labs::subject::Subject;
+use netsplit_labs::view::View;
+use netsplit_replay::figures::beats::Beats;
+use netsplit_replay::figures::example::Example;
+use netsplit_replay::figures::{Figure, drawing};
+use netsplit_scenario::censoring::bound_prefix;
+use netsplit_scenario::scenario::DIAGRAM;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Mention, Quantity, Sentence};
 
 use crate::finding::Finding;
 use crate::finding::clip::Clip;

@@ -3,7 +3,7 @@
 use netsplit_base::sort;
 use netsplit_base::summary::{Chart, Line, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::cause::Family;
+use netsplit_scenario::cause::Family;
 
 use super::{Lesson, Results};
 use crate::finding::statement::StatementTopic;

@@ -1,10 +1,10 @@
 //! The tiles and the chart of an own design. They follow from the design, its run and the reader's selection, never from earlier edits.
 
-use netsplit_base::internal::COMPARISON_SIGNS;
+use netsplit_base::result_names::COMPARISON_SIGNS;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::plan::{Comparison, Slo};
-use netsplit_model::internal::View;
-use netsplit_scenario::internal::cause::Harm;
+use netsplit_labs::view::View;
+use netsplit_scenario::cause::Harm;
 use netsplit_scenario::runner::catalogue;
 
 use super::plot::{Bound, Plot, most_moved};

@@ -1,7 +1,7 @@
 //! The one text above the figure.
 
 use netsplit_base::time::Span;
-use netsplit_scenario::internal::sentence::{Mention, Sentence, TextSpan};
+use netsplit_scenario::sentence::{Mention, Sentence, TextSpan};
 
 use crate::race::trade_off::TradeOff;
 

@@ -1,6 +1,6 @@
 //! The target of a lesson step: the one change that it asks the reader to make.
 
-use netsplit_scenario::internal::PartSlider;
+use netsplit_scenario::scenario::part_slider::PartSlider;
 use netsplit_scenario::scenario::{ControlState, Widget, read_json};
 use serde_json::{Value, json};
 

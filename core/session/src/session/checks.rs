@@ -1,10 +1,11 @@
 //! Combines the SLOs and verdicts of a run into one list with display names.
 
-use netsplit_base::internal::{COMPARISON_SIGNS, Caveat, names_verdict, result_id, result_names};
+use netsplit_base::caveat::Caveat;
+use netsplit_base::result_names::{COMPARISON_SIGNS, names_verdict, result_id, result_names};
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Evidence, Metric, Summary, Verdict};
-use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::is_accounting;
+use netsplit_scenario::cause::Harm;
+use netsplit_scenario::evaluation::accounting::is_accounting;
 
 use crate::screen::check_line::Topics;
 
@@ -78,7 +79,7 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
 
 impl Check<'_> {
     /// The outcome line of a run whose checks have no [worst](Self::worst).
-    pub const ALL_PASSED: &'static str = "All checks passed";
+    pub(crate) const ALL_PASSED: &'static str = "All checks passed";
 
     /// The worst of the checks that are no plain pass, and the outcome line. A failure among the `topics` is named first.
     pub fn worst<'c>(
@@ -116,7 +117,7 @@ impl Check<'_> {
     }
 
     /// Names the failed checks, or the first of them if they do not all fit on a line. `None` if none has failed.
-    pub fn failure_headline(checks: &[&Self], summary: &Summary) -> Option<String> {
+    pub(crate) fn failure_headline(checks: &[&Self], summary: &Summary) -> Option<String> {
         let mut failed = checks.to_vec();
         failed.retain(|check| check.holds == CheckOutcome::No);
         let (first, others) = failed.split_first()?;

@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, Kind};
 use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_model::link::DEFAULT_SEED;
-use netsplit_scenario::internal::{ResolvedPage, evaluate};
+use netsplit_labs::link::DEFAULT_SEED;
+use netsplit_scenario::runner;
+use netsplit_scenario::runner::evaluate;
+use netsplit_scenario::scenario::introduction::ResolvedPage;
 use netsplit_scenario::scenario::{ControlState, Document, Widget};
 use serde::{Deserialize, Serialize};
 
@@ -46,8 +47,8 @@ pub fn is_clear_change(metric: &Metric, from: f64, to: f64) -> bool {
 
 /// Runs a scenario, and returns its summary.
 pub(super) fn evaluate_document(document: &Document, seed: u32) -> Result<Summary, Issues> {
-    let plan = Arc::new(experiment::plan(document)?);
-    let recording = experiment::simulation(&plan, seed, None).run();
+    let plan = Arc::new(runner::plan(document)?);
+    let recording = runner::simulation(&plan, seed, None).run();
     Ok(evaluate(&EvaluationContext::new(&plan, &recording)))
 }
 
@@ -161,7 +162,7 @@ impl DefaultCurves {
 
     fn of_screen(document: &Document, names: &[String], tiles: &[String]) -> Result<Self, Issues> {
         let design = Design::of(document, document)?;
-        let summary = experiment::run(document, DEFAULT_SEED)?.summary;
+        let summary = runner::run(document, DEFAULT_SEED)?.summary;
         let shown_metrics = default_metrics(&summary, &[tiles, &design.outline.tiles].concat());
         let simulate_point = |name: &String, text: String| {
             let variant = EditCommand::Set(name.clone(), text.clone()).apply_to(document).ok()?;

@@ -3,8 +3,8 @@
 //! A run is a pure function of its key, so the finding does not depend on which session computes a run. The helper has one run at a time. The
 //! session never waits for it: it works on later seeds meanwhile, and on the helper's own run if no other is left.
 
-use netsplit_analysis::internal::{Detail, PlannedRun, RunKey, RunStore};
-use netsplit_scenario::internal::ScenarioText;
+use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunKey, RunStore};
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 
 use super::Response;
 use crate::finding::FindingJob;

@@ -2,16 +2,23 @@
 
 use std::sync::{Arc, OnceLock};
 
-use netsplit_analysis::experiment;
-use netsplit_analysis::internal::distinct;
+use netsplit_analysis::distinct::distinct;
 use netsplit_base::params::Issues;
-use netsplit_model::internal::{View, check_complete};
-use netsplit_model::link::Link;
-use netsplit_replay::internal::{Blueprint, opening_figure};
-use netsplit_scenario::internal::{
-    IMMUNE_TO, Locks, PartSlider, ResolvedPage, SLIDERS, ScenarioText, SliderParts, fault_starts,
-    fault_values, opening_text, part_controls, question, slider_names,
+use netsplit_labs::link::Link;
+use netsplit_labs::link::completeness::check_complete;
+use netsplit_labs::view::View;
+use netsplit_replay::figures::architecture::blueprint::Blueprint;
+use netsplit_replay::figures::opening::opening_figure;
+use netsplit_scenario::challenge::Locks;
+use netsplit_scenario::editing::parts::{SliderParts, part_controls};
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::fault_starts;
+use netsplit_scenario::scenario::introduction::ResolvedPage;
+use netsplit_scenario::scenario::part_slider::{PartSlider, fault_values};
+use netsplit_scenario::scenario::question::{
+    IMMUNE_TO, SLIDERS, opening_text, question, slider_names,
 };
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::scenario::{
     ControlState, Document, Scenario, controls, global_controls, located, standard_among,
 };
@@ -113,7 +120,7 @@ impl Design {
         let positions = document.positions();
         let has_zones =
             nodes().any(|(_, node)| !node["zone"].is_null() || !node["zones"].is_null());
-        let plan = has_zones.then(|| experiment::plan(document).ok()).flatten();
+        let plan = has_zones.then(|| runner::plan(document).ok()).flatten();
         Ok(Arc::new(Self {
             text: text.json,
             is_lab: text.is_lab,
@@ -172,8 +179,7 @@ impl Design {
     }
 
     /// The parameter assignments of all tutorial steps (tries) in the scenario.
-    #[doc(hidden)]
-    pub fn try_settings(&self) -> &[TrySetting] {
+    pub(crate) fn try_settings(&self) -> &[TrySetting] {
         &self.try_settings
     }
 
@@ -327,7 +333,7 @@ pub fn source_link(source: &Source) -> Result<Link, Issues> {
 /// Parses a scenario and checks that it can be planned.
 pub(super) fn parse_runnable(text: &str) -> Result<Document, Issues> {
     let document = Document::parse(text)?;
-    experiment::plan(&document)?;
+    runner::plan(&document)?;
     Ok(document)
 }
 
@@ -386,7 +392,7 @@ impl OpenedLink {
             design_of(matching_step_document(link).as_ref().unwrap_or(&link.document))?,
             link.seed,
         );
-        let baseline = netsplit_model::internal::reference_run(link);
+        let baseline = netsplit_labs::link::baseline::reference_run(link);
         let (first, second) = match &baseline {
             Some((document, seed)) => ((design_of(document)?, *seed), Some(current_run)),
             None => (current_run, None),

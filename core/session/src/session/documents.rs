@@ -3,10 +3,10 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::ScenarioText;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 
 use netsplit_scenario::scenario::Document;
 
@@ -66,7 +66,7 @@ impl Documents {
     pub(super) fn plan(&self, text: &ScenarioText) -> Result<Arc<Plan>, Issues> {
         let document = self.parse(text)?;
         let cached_plan = self.0.borrow_mut()[0].plan.take();
-        cached_plan.map_or_else(|| experiment::plan(&document).map(Arc::new), Ok)
+        cached_plan.map_or_else(|| runner::plan(&document).map(Arc::new), Ok)
     }
 }
 

@@ -2,15 +2,17 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::experiment;
-use netsplit_analysis::internal::RunStore;
+use netsplit_analysis::experiment::store::RunStore;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Plan;
-use netsplit_model::internal::{carry, linked_step};
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
+use netsplit_labs::link::step::linked_step;
+use netsplit_labs::merge::carry;
 use netsplit_scenario::editing::{change, changed};
-use netsplit_scenario::internal::{ScenarioText, inherit_lab, is_lab};
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::built_in::{inherit_lab, is_lab};
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::scenario::{Document, POSITIONS, read_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -109,7 +111,7 @@ impl EditRequest {
             EditCommand::Carry(change) => (carried(change, &*current()?)?, None),
             EditCommand::Write(text) => {
                 let document = Document::parse(text)?;
-                let plan = experiment::plan(&document)?;
+                let plan = runner::plan(&document)?;
                 (document, Some(plan.into()))
             }
             EditCommand::Set(name, text) => self.set((name, text), &*current()?, store)?,
@@ -127,7 +129,7 @@ impl EditRequest {
     ) -> Result<(Document, Option<Arc<Plan>>), Issues> {
         let command = EditCommand::Set(name.to_owned(), text.to_owned());
         let document = command.apply_for_seed(before, self.seed, store)?;
-        Ok(match experiment::plan(&document) {
+        Ok(match runner::plan(&document) {
             Ok(plan) => (document, Some(plan.into())),
             Err(issues) => match with_followers(before, (name, text), issues)? {
                 Some(mut followed) => {

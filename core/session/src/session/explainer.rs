@@ -1,8 +1,8 @@
 //! Computes the finding (the one-sentence explanation of the results) for the run on screen. The work is incremental, and
 //! uses the session's store of runs.
 
-use netsplit_analysis::internal::{Detail, RunStore};
-use netsplit_scenario::internal::ScenarioText;
+use netsplit_analysis::experiment::store::{Detail, RunStore};
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::Documents;

@@ -1,7 +1,7 @@
 //! Names a fault for the label of a slider that changes it.
 
 use netsplit_base::params::capitalize;
-use netsplit_scenario::internal::region_title;
+use netsplit_scenario::scenario::phrase::region_title;
 use serde_json::Value;
 
 use super::Design;
@@ -72,7 +72,7 @@ mod tests {
 
     #[test]
     fn a_fault_is_titled_by_its_name_or_by_its_target_and_kind() {
-        let mut document = netsplit_model::presets::first().document();
+        let mut document = netsplit_labs::presets::first().document();
         let faults = json!([
             { "fault": "slow", "target": "db", "factor": 3, "at": "1s" },
             { "fault": "crash", "target": "app/2", "at": "1s" },

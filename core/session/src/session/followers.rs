@@ -1,8 +1,8 @@
 //! Keeps a slider from reaching an invalid design: the settings that it bounds follow it, as R and W follow N.
 
-use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
-use netsplit_model::internal::path_control;
+use netsplit_labs::path_control::path_control;
+use netsplit_scenario::runner;
 use netsplit_scenario::scenario::{Document, Widget, controls};
 
 use super::EditCommand;
@@ -44,7 +44,7 @@ pub(super) fn with_followers(
 ) -> Result<Option<Document>, Issues> {
     let is_number = |path: &str| path_control(before, before, path).as_ref().is_some_and(is_slider);
     let is_control = before.scenario()?.controls.iter().any(|control| control.name == name);
-    if !(is_control || is_number(name)) || experiment::plan(before).is_err() {
+    if !(is_control || is_number(name)) || runner::plan(before).is_err() {
         return Ok(None);
     }
     let set = |design: &Document, name: &str| {
@@ -57,7 +57,7 @@ pub(super) fn with_followers(
             Some(Ok(followed)) if followed != design => design = followed,
             _ => break,
         }
-        match set(&design, name).and_then(|moved| experiment::plan(&moved).map(|_| moved)) {
+        match set(&design, name).and_then(|moved| runner::plan(&moved).map(|_| moved)) {
             Ok(moved) => return Ok(Some(moved)),
             Err(others) => remaining = others,
         }

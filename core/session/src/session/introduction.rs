@@ -3,11 +3,14 @@
 use std::sync::Arc;
 
 use netsplit_base::params::Issues;
-use netsplit_model::internal::{FOLLOW, View};
-use netsplit_model::link::DEFAULT_SEED;
-use netsplit_scenario::internal::settings::Setting;
-use netsplit_scenario::internal::{ResolvedPage, input_text, is_lab};
+use netsplit_labs::link::DEFAULT_SEED;
+use netsplit_labs::link::focus::FOLLOW;
+use netsplit_labs::view::View;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::built_in::is_lab;
+use netsplit_scenario::scenario::introduction::ResolvedPage;
+use netsplit_scenario::scenario::settings::Setting;
+use netsplit_scenario::scenario::typed::input_text;
 use serde::{Deserialize, Serialize};
 
 use super::{Design, EditCommand, OpenedLink};

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use netsplit_analysis::experiment::seeds::RunResults;
-use netsplit_analysis::internal::{RunStore, View};
+use netsplit_analysis::experiment::store::{RunStore, View};
 use netsplit_analysis::views::{OperationsQuery, RequestQuery, SpaceTimeQuery};
 use netsplit_base::panel::LogFilter;
 use netsplit_base::params::Issues;
 use netsplit_formats::run_export::Format;
-use netsplit_model::internal::with_short_baseline;
-use netsplit_model::link::Link;
-use netsplit_scenario::internal::ScenarioText;
+use netsplit_labs::link::Link;
+use netsplit_labs::link::baseline::with_short_baseline;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::edit_command::EditRequest;

@@ -1,9 +1,10 @@
 //! The group under which the page lists a metric, and the chart that the metric opens.
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::{Chart, Line, Metric, Summary};
-use netsplit_scenario::internal::cause::Family;
-use netsplit_scenario::internal::{Declaration, is_metric_series};
+use netsplit_scenario::cause::Family;
+use netsplit_scenario::evaluation::metric_series::is_metric_series;
+use netsplit_scenario::results::Declaration;
 
 /// The declarations are ordered by subject. Each entry names the first metric of a range of them, and the group of that range.
 const RANGES: &[(&str, &str)] = &[

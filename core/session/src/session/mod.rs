@@ -7,27 +7,27 @@
 //! A run request is served from the store of runs, from a simulation that has already started, or from a new one.
 //! [`Session::work`] lists the order in which the session does its work.
 
-pub(crate) mod checks;
-pub(crate) mod curves;
+pub mod checks;
+pub mod curves;
 mod delegation;
 pub(crate) mod design;
 mod documents;
 pub(crate) mod edit_command;
-pub(crate) mod explainer;
-pub(crate) mod fault_title;
+pub mod explainer;
+pub mod fault_title;
 mod followers;
-pub(crate) mod introduction;
-pub(crate) mod message;
-pub(crate) mod metric_groups;
-pub(crate) mod moves;
+pub mod introduction;
+pub mod message;
+pub mod metric_groups;
+pub mod moves;
 mod outline;
-pub(crate) mod prefetch;
+pub mod prefetch;
 mod replies;
 mod response;
 mod reviewer;
-pub(crate) mod scale;
+pub mod scale;
 mod settings;
-pub(crate) mod simple_view;
+pub mod simple_view;
 pub(crate) mod slow_motion;
 pub(crate) mod steps;
 #[cfg(test)]
@@ -36,29 +36,32 @@ mod tests;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-pub use design::{Design, OpenedLink, Source};
+pub use design::{
+    Design, OpenedLink, Source, control_name, has_part_slider, is_lab_design, side_effects,
+    source_link,
+};
 pub use documents::Documents;
-pub use edit_command::{EditCommand, EditResult};
+pub use edit_command::{EditCommand, EditRequest, EditResult, step_document};
 pub use outline::{LabStep, Outline};
 pub use response::{EarlyFrame, Response};
 pub use settings::drop_defaults;
-pub use slow_motion::{MAX_SPEED, MIN_SPEED, SpeedProfile};
-#[doc(hidden)]
-pub use steps::{TrySetting, WELCOME, introduction_pages};
+pub use slow_motion::{MAX_SPEED, MIN_SPEED, Rest, SpeedProfile};
+pub use steps::{StepScene, TrySetting, WELCOME, introduction_pages, step_rival};
 
-use netsplit_analysis::experiment::{self, TracedRerun};
-use netsplit_analysis::internal::{Detail, PlannedRun, RecordedRun, RunKey, RunStore, View};
+use netsplit_analysis::experiment::TracedRerun;
+use netsplit_analysis::experiment::store::{
+    Detail, PlannedRun, RecordedRun, RunKey, RunStore, View,
+};
 use netsplit_analysis::views::RequestQuery;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
 use netsplit_engine::simulation::Progress;
-use netsplit_replay::internal::figure_for;
-use netsplit_scenario::internal::ScenarioText;
+use netsplit_scenario::runner;
 use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::Serialize;
 
 use delegation::Helper;
-use edit_command::EditRequest;
 use explainer::Explainer;
 use message::{RunQuery, RunRequest};
 use prefetch::Prefetcher;
@@ -153,7 +156,7 @@ impl Session {
             RunQuery::Figure(View { at, figure }) => {
                 let names = entry.replay().figures();
                 let offered = names.iter().find(|name| name.matches(&figure.id));
-                let figure = offered.and_then(|_| figure_for(entry.replay(), &figure, at));
+                let figure = offered.and_then(|_| entry.replay().figure_for(&figure, at));
                 Response::Figure { run, names, figure: figure.map(Box::new) }
             }
             RunQuery::Step { at, forward } => {
@@ -178,7 +181,7 @@ impl Session {
             RunQuery::Explain(wanted) => return self.start_tracing_rerun(run, wanted),
             RunQuery::Write(format) => {
                 let (plan, recording) = (Arc::clone(&entry.plan), Arc::clone(&entry.recording));
-                let summary = experiment::evaluate_recording(&plan, &recording);
+                let summary = runner::evaluate_recording(&plan, &recording);
                 let text = format.write(&Run { plan, recording, summary });
                 Response::Written { run, format, text: text.map_err(|issue| issue.problem) }
             }

@@ -1,7 +1,7 @@
 //! Dispatches a session's messages, and makes moves: an edit together with its run.
 
-use netsplit_analysis::internal::View;
-use netsplit_scenario::internal::ScenarioText;
+use netsplit_analysis::experiment::store::View;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::delegation::Helper;

@@ -1,7 +1,7 @@
 //! A scenario's title and story as plain data, so that the page need not parse the scenario.
 
 use netsplit_base::time::Span;
-use netsplit_model::presets::family_title;
+use netsplit_labs::presets::family_title;
 use netsplit_scenario::scenario::{Scenario, SourceTable, StepTarget, Try};
 use serde::{Deserialize, Serialize};
 

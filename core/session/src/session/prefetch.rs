@@ -6,10 +6,9 @@
 
 use std::collections::VecDeque;
 
-use netsplit_analysis::internal::{
-    Detail, MAX_SEEDS, PlannedRun, RunKey, RunStore, StoredRun, View,
-};
-use netsplit_scenario::internal::ScenarioText;
+use netsplit_analysis::diagnosis::MAX_SEEDS;
+use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunKey, RunStore, StoredRun, View};
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::Response;

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::internal::{StoredRun, View};
+use netsplit_analysis::experiment::store::{StoredRun, View};
 use netsplit_base::summary::{Summary, Verdict};
 
 use netsplit_engine::plan::Plan;
 use netsplit_engine::simulation::Simulation;
 use netsplit_replay::figures;
-use netsplit_replay::internal::first_picture;
+use netsplit_replay::replay::Replay;
 use netsplit_scenario::evaluation;
 
 use super::{EarlyFrame, Response};
@@ -42,7 +42,7 @@ pub(super) fn result(
 fn add_inapplicable_verdicts(summary: &mut Summary) {
     for slo in &summary.objectives {
         let check = evaluation::verdicts()
-            .find(|check| netsplit_base::internal::names_verdict(&slo.want, check.id));
+            .find(|check| netsplit_base::result_names::names_verdict(&slo.want, check.id));
         if let Some(check) = check.filter(|check| summary.verdict(check.id).is_none()) {
             summary.verdicts.push(Verdict {
                 id: check.id.to_owned(),
@@ -67,7 +67,7 @@ pub(super) fn early_frame(
         && progress <= EARLY_FRAME_MAX_PROGRESS
         && events as f64 * (1.0 - progress) >= MIN_REMAINING_EVENTS * progress;
     let prefix = is_useful.then(|| Arc::new(simulation.snapshot()))?;
-    let (frame, figure) = first_picture(plan, &prefix, view.at, &view.figure);
+    let (frame, figure) = Replay::first_picture(plan, &prefix, view.at, &view.figure);
     let topology = plan.shape.topology.clone();
     Some(Response::EarlyFrame(Box::new(EarlyFrame { run, topology, frame, figure })))
 }

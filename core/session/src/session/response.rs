@@ -1,7 +1,7 @@
 //! The responses of a session.
 
+use netsplit_analysis::diagnosis::review::Review;
 use netsplit_analysis::experiment::seeds::RunResults;
-use netsplit_analysis::internal::Review;
 use netsplit_analysis::views::{Explanation, Operations, SpaceTime};
 use netsplit_base::frame::Frame;
 use netsplit_base::panel::{LogLine, StateTable};
@@ -9,9 +9,9 @@ use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_formats::run_export::Format;
-use netsplit_model::link::LinkPrefix;
+use netsplit_labs::link::LinkPrefix;
 use netsplit_replay::figures::{Figure, FigureName};
-use netsplit_scenario::internal::ScenarioText;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::EditResult;

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::internal::{Detail, PlannedRun, ReviewJob, RunStore};
-use netsplit_scenario::internal::is_custom_design;
+use netsplit_analysis::diagnosis::review::ReviewJob;
+use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunStore};
+use netsplit_scenario::assumptions::custom_document;
 use netsplit_scenario::runner::Run;
 
 use super::Response;
@@ -21,7 +22,7 @@ pub(super) struct Reviewer {
 impl Reviewer {
     /// Asks for the review of a run, unless it is a lab or has been asked for.
     pub(super) fn request(&mut self, number: u32, run: &PlannedRun) {
-        if self.latest != number && is_custom_design(&run.plan) {
+        if self.latest != number && custom_document(&run.plan).is_some() {
             *self = Self { wanted: Some((number, run.clone())), job: None, latest: number };
         }
     }

@@ -1,9 +1,9 @@
 //! The default controls and metrics of the simple view. A link can override them.
 
-use netsplit_analysis::internal::distinct;
+use netsplit_analysis::distinct::distinct;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_replay::internal::Blueprint;
-use netsplit_scenario::internal::PartSlider;
+use netsplit_replay::figures::architecture::blueprint::Blueprint;
+use netsplit_scenario::scenario::part_slider::PartSlider;
 use netsplit_scenario::scenario::{ControlState, StandardSlider, Widget};
 
 use super::Design;
@@ -47,7 +47,7 @@ pub fn question(design: &Design) -> &str {
 }
 
 /// The text of the scenario's `opening`; empty if it has none.
-pub fn opening_statement(design: &Design) -> &str {
+pub(crate) fn opening_statement(design: &Design) -> &str {
     &design.opening_text
 }
 

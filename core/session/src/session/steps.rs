@@ -1,7 +1,8 @@
 //! Splits a lab's story into lesson steps: the pages of its introduction, and the settings of its suggested experiments (tries).
 
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::{Lesson, input_text};
+use netsplit_scenario::scenario::lesson::Lesson;
+use netsplit_scenario::scenario::typed::input_text;
 use netsplit_scenario::scenario::{ControlState, Document, Scenario, Try, Widget, parameters};
 use serde::{Deserialize, Serialize};
 

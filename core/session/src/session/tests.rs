@@ -19,7 +19,7 @@ fn run_request(run: u32, json: &str, seed: u32, at: f64) -> Message {
 
 /// A copy of the first lab.
 fn first_scenario() -> ScenarioText {
-    ScenarioText { json: netsplit_model::presets::first().document().text().into(), is_lab: false }
+    ScenarioText { json: netsplit_labs::presets::first().document().text().into(), is_lab: false }
 }
 
 fn edit_request(command: EditCommand) -> Message {
@@ -39,7 +39,7 @@ fn next_response(session: &mut Session) -> Response {
 fn a_run_returns_the_frame_at_the_requested_time() {
     let mut session = Session::new();
     for at in [0.0, 12.5, 29.9, 1e9] {
-        session.receive(run_request(1, &netsplit_model::presets::first().document().text(), 1, at));
+        session.receive(run_request(1, &netsplit_labs::presets::first().document().text(), 1, at));
         let Response::Ran { frame: initial_frame, .. } = next_response(&mut session) else {
             panic!("the first lab runs");
         };
@@ -153,7 +153,7 @@ fn a_speculative_run_changes_no_response() {
 
 #[test]
 fn inspecting_a_node_returns_its_state_tables() {
-    let scenario = netsplit_model::presets::named("raft-partition").unwrap().document().text();
+    let scenario = netsplit_labs::presets::named("raft-partition").unwrap().document().text();
     let mut session = Session::new();
     session.receive(run_request(7, &scenario, 1, 0.0));
     while session.work(100_000).is_none() {}

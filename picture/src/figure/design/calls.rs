@@ -1,8 +1,8 @@
 //! The calls of a design. Policies stand above a level wire and right of an upright one, and conditions on the other side.
 
-use netsplit_replay::internal::drawing::{Drawing, Label, Style, Wire};
-use netsplit_replay::internal::label_text;
-use netsplit_scenario::internal::Phrase;
+use netsplit_replay::figures::architecture::blueprint::label_text;
+use netsplit_replay::figures::drawing::{Drawing, Label, Style, Wire};
+use netsplit_scenario::scenario::phrase::Phrase;
 
 use super::notes::Notes;
 use crate::figure::canvas::{Canvas, Layer, Paint, Path};

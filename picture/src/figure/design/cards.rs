@@ -1,6 +1,7 @@
 //! The card of a node in a design: its name, its role, and the faults that have no replica's row.
 
-use netsplit_replay::internal::drawing::{Card, Drawing, Involvement, Label, Style};
+use netsplit_replay::figures::design::Involvement;
+use netsplit_replay::figures::drawing::{Card, Drawing, Label, Style};
 
 use super::notes::Notes;
 use super::rows::{draw_step_number, row_paint, strike_out};

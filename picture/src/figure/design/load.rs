@@ -1,6 +1,7 @@
 //! The load of a card on the path. Its meter is amber only while it is full.
 
-use netsplit_replay::internal::drawing::{Load, Style};
+use netsplit_replay::figures::design::Load;
+use netsplit_replay::figures::drawing::Style;
 
 use super::cards::CardPainter;
 use crate::figure::canvas::{Canvas, Paint, Path};

@@ -6,7 +6,7 @@ mod load;
 mod notes;
 pub(crate) mod rows;
 
-use netsplit_replay::internal::drawing::{Drawing, Stop};
+use netsplit_replay::figures::drawing::{Drawing, Stop};
 
 use super::canvas::{Canvas, Layer};
 use super::markers::{self, Marker};

@@ -1,6 +1,6 @@
 //! The lines below a design: its numbered notes, its failed zones and the latencies between its regions.
 
-use netsplit_replay::internal::drawing::{Drawing, Label, Style};
+use netsplit_replay::figures::drawing::{Drawing, Label, Style};
 
 use crate::figure::canvas::Canvas;
 use crate::figure::text::{color_class, failed_zones_text};

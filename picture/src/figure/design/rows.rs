@@ -1,6 +1,7 @@
 //! The rows within a design's card: saga steps, replicas, and the links between those.
 
-use netsplit_replay::internal::drawing::{Label, Presence, Replica, StepRow, Style};
+use netsplit_replay::figures::design::{Presence, Replica, StepRow};
+use netsplit_replay::figures::drawing::{Label, Style};
 
 use super::cards::CardPainter;
 use super::notes::Notes;

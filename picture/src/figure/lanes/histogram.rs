@@ -1,6 +1,6 @@
 //! The succeeded and failed requests above the lanes.
 
-use netsplit_replay::internal::drawing::{Drawing, Label, Style};
+use netsplit_replay::figures::drawing::{Drawing, Label, Style};
 
 use crate::figure::canvas::{Canvas, Paint, Path};
 use crate::geometry::Rect;

@@ -1,6 +1,7 @@
 //! Writes the labels of lanes in the order of their importance. A word is repeated only a few times.
 
-use netsplit_replay::internal::drawing::{Bar, Drawing, Label, Prominence, Style};
+use netsplit_replay::figures::beats::Prominence;
+use netsplit_replay::figures::drawing::{Bar, Drawing, Label, Style};
 
 use super::{PROMINENCES, Plot};
 use crate::figure::canvas::Canvas;

@@ -6,7 +6,8 @@ mod quorums;
 mod rows;
 mod tags;
 
-use netsplit_replay::internal::drawing::{Arrow, Bar, Drawing, Lane, Mark, Prominence, Style};
+use netsplit_replay::figures::beats::{Mark, Prominence};
+use netsplit_replay::figures::drawing::{Arrow, Bar, Drawing, Lane, Style};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::{beats, symbols};

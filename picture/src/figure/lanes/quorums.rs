@@ -1,6 +1,6 @@
 //! Draws the write set and the read set as columns beside the lanes, and joins them where they overlap.
 
-use netsplit_replay::internal::drawing::{Label, LaneSet, Style};
+use netsplit_replay::figures::drawing::{Label, LaneSet, Style};
 
 use super::Plot;
 use crate::figure::canvas::{Canvas, Paint};

@@ -1,6 +1,6 @@
 //! Spaces lanes evenly. Those that the reader's change has added go into the gaps, if they fit.
 
-use netsplit_replay::internal::drawing::Lane;
+use netsplit_replay::figures::drawing::Lane;
 
 /// The vertical places of lanes, in pixels.
 pub(super) struct Rows {

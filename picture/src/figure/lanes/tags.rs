@@ -1,6 +1,7 @@
 //! Draws the values of a part's sliders as a pill on its message or lane.
 
-use netsplit_replay::internal::drawing::{Bar, Drawing, Tag};
+use netsplit_replay::figures::drawing::{Bar, Drawing};
+use netsplit_replay::figures::tags::Tag;
 
 use super::Plot;
 use crate::figure::canvas::Canvas;

@@ -1,7 +1,8 @@
 //! The inside of a design's card. It is the same at every instant of a run, so no fault or load moves anything.
 
-use netsplit_replay::internal::drawing::{Card, NodeDesign, Replica, StepRow};
-use netsplit_scenario::internal::{Phrase, Wording};
+use netsplit_replay::figures::design::{NodeDesign, Replica, StepRow};
+use netsplit_replay::figures::drawing::Card;
+use netsplit_scenario::scenario::phrase::{Phrase, Wording};
 
 use super::density::{Density, TextBlock};
 use super::load::LoadPlan;
@@ -151,7 +152,7 @@ impl<'a> CardContent<'a> {
         let mut words =
             vec![rank, if self.has_bands { "" } else { &replica.region }, &replica.zone];
         words.retain(|word| !word.is_empty());
-        words.join(netsplit_replay::internal::PHRASE_SEPARATOR)
+        words.join(netsplit_replay::figures::architecture::blueprint::PHRASE_SEPARATOR)
     }
 
     /// The smallest size of a replica's row or chip.

@@ -2,7 +2,8 @@
 //!
 //! A design that is too wide first stacks its chains of compact cards, then wraps and shortens its text, and only then turns.
 
-use netsplit_replay::internal::drawing::{Detail, Drawing};
+use netsplit_replay::figures::abridge::Detail;
+use netsplit_replay::figures::drawing::Drawing;
 
 use super::density::Density;
 use super::{Draft, layers, stack};

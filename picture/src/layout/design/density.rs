@@ -1,8 +1,8 @@
 //! The steps by which a design's text gives way, and the lines of its labels.
 
-use netsplit_replay::internal::drawing::CallDesign;
-use netsplit_replay::internal::{PHRASE_SEPARATOR, label_text};
-use netsplit_scenario::internal::Phrase;
+use netsplit_replay::figures::architecture::blueprint::{PHRASE_SEPARATOR, label_text};
+use netsplit_replay::figures::design::CallDesign;
+use netsplit_scenario::scenario::phrase::Phrase;
 
 use crate::figure::text::Font;
 use crate::geometry::Point;

@@ -1,7 +1,7 @@
 //! Where the calls of a design arrive at their cards. A call against the flow has its inlet at its caller.
 
 use netsplit_base::sort;
-use netsplit_replay::internal::drawing::{Cell, Drawing, Wire};
+use netsplit_replay::figures::drawing::{Cell, Drawing, Wire};
 
 use super::density::{Density, LabelRoom};
 

@@ -1,6 +1,6 @@
 //! Places the cards of a design on the grid, in the cross direction. Here x follows the flow, and lengths are pixels.
 
-use netsplit_replay::internal::drawing::Drawing;
+use netsplit_replay::figures::drawing::Drawing;
 
 use super::card::{CardContent, CardPlan};
 use super::density::Density;

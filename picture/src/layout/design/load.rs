@@ -1,7 +1,7 @@
 //! The room for a card's load: its meter, the words for it, and the length of its queue.
 
-use netsplit_replay::internal::drawing::Load;
-use netsplit_scenario::internal::{Phrase, Wording};
+use netsplit_replay::figures::design::Load;
+use netsplit_scenario::scenario::phrase::{Phrase, Wording};
 
 use super::density::Density;
 use crate::figure::text::Font;

@@ -23,7 +23,7 @@ mod routes;
 mod stack;
 
 pub use choice::MAX_FITTED_NODES;
-use netsplit_replay::internal::drawing::Drawing;
+use netsplit_replay::figures::drawing::Drawing;
 
 use super::grid::Grid;
 use super::{Placement, Sheet, Track};

@@ -2,7 +2,7 @@
 //!
 //! Before its cards, a layer has the lanes in which wires bend, the inlets with their labels, and room for a fork and for the names of bands.
 
-use netsplit_scenario::internal::region_title;
+use netsplit_scenario::scenario::phrase::region_title;
 
 use super::density::LabelRoom;
 use super::inlets::{Inlet, StackedLink, cell_of, ordered_ends};

@@ -1,6 +1,6 @@
 //! One card below the other, for a sheet that is too narrow for layers. Each caller has a trunk at the left, which branches to its callees.
 
-use netsplit_replay::internal::drawing::Drawing;
+use netsplit_replay::figures::drawing::Drawing;
 
 use super::card::CardContent;
 use super::density::{Density, LabelRoom};

@@ -5,10 +5,10 @@ pub(crate) mod stretches;
 pub(crate) mod system;
 pub(crate) mod systems;
 
-use netsplit_core::experiment::seeds::{Estimate, RunResults};
-use netsplit_core::experiment::sweep::Threshold;
-use netsplit_core::summary::{CheckOutcome, FaultSpan};
-use netsplit_core::unit::Unit;
+use netsplit_analysis::experiment::seeds::{Estimate, RunResults};
+use netsplit_analysis::experiment::sweep::Threshold;
+use netsplit_base::summary::{CheckOutcome, FaultSpan};
+use netsplit_base::unit::Unit;
 use netsplit_picture::chart::{self, ChartOptions, Style};
 use netsplit_picture::diagram::{Marks, Selected};
 use netsplit_picture::layout::Direction;

@@ -1,7 +1,7 @@
 //! Synthetic time series, latencies and faults.
 
-use netsplit_core::summary::{Chart, Curve, FaultSpan, Histogram, Line, Prediction};
-use netsplit_core::unit::Unit;
+use netsplit_base::summary::{Chart, Curve, FaultSpan, Histogram, Line, Prediction};
+use netsplit_base::unit::Unit;
 use netsplit_picture::chart::ChartOptions;
 
 use super::system::Rng;

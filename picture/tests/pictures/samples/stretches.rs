@@ -1,12 +1,12 @@
 //! Synthetic time ranges of a run: operations, messages between processes, and states over time.
 
-use netsplit_core::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
-use netsplit_core::summary::Evidence;
-use netsplit_core::views::{
+use netsplit_analysis::views::{
     Bar, CausalRelation, CausalSelection, DeliveryStatus, Lane, MessageArrow, Operations,
     ProcessEvent, SpaceTime, StatusSpan,
 };
-use netsplit_core::vocabulary::Status;
+use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
+use netsplit_base::status::Status;
+use netsplit_base::summary::Evidence;
 use netsplit_picture::operations::{self, Highlight};
 use netsplit_picture::scene::Scene;
 use netsplit_picture::time_range::TimeRangeOptions;

@@ -1,11 +1,11 @@
 //! A builder and a random number generator for synthetic systems.
 
-use netsplit_core::frame::{Frame, Impairment, InFlightMessage, Kind, ProcessFrame, RouteFrame};
-use netsplit_core::panel::Tone;
-use netsplit_core::topology::{
+use netsplit_base::frame::{Frame, Impairment, InFlightMessage, Kind, ProcessFrame, RouteFrame};
+use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
+use netsplit_base::topology::{
     Auxiliaries, LinkShape, NodeShape, ProcessShape, RouteShape, Subtitle, Topology,
 };
-use netsplit_core::vocabulary::Status;
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_picture::scene::Scene;

@@ -1,8 +1,8 @@
 //! Synthetic systems for the diagram tests.
 
-use netsplit_core::frame::{Impairment, Kind};
-use netsplit_core::panel::{Badge, Mark, Tone};
-use netsplit_core::vocabulary::Status;
+use netsplit_base::frame::{Impairment, Kind};
+use netsplit_base::panel::{Badge, Mark, Tone};
+use netsplit_base::status::Status;
 
 use super::system::{Rng, SystemBuilder};
 

@@ -1,8 +1,8 @@
 //! The scenario fragments in the README and the manual fit the schema, and each block has a language that a test runs.
 
 use jsonschema::Validator;
-use netsplit_core::scenario;
-use netsplit_formats::internal::yaml;
+use netsplit_formats::input::yaml;
+use netsplit_scenario::scenario;
 use serde_json::Value;
 
 use crate::doc_pages::{FORMAT_REFERENCE, is_scenario, pages};

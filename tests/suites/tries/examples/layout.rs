@@ -3,15 +3,17 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use netsplit_core::figures::Figure;
-use netsplit_core::internal::replay::drawing::Drawing;
-use netsplit_core::internal::replay::{Continuity, Gesture, Highlight};
-use netsplit_core::internal::scenario::{Phrase, as_lab};
-use netsplit_core::internal::session::FindingOptions;
-use netsplit_core::replay::Replay;
-use netsplit_core::time::Instant;
-use netsplit_picture::diagram::Marks;
-use netsplit_picture::internal::{Diagram, Sheet, draw_adjusted};
+use netsplit_base::time::Instant;
+use netsplit_picture::diagram::{Diagram, Marks};
+use netsplit_picture::layout::Sheet;
+use netsplit_replay::figures::Figure;
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_replay::figures::continuity::{Continuity, Gesture};
+use netsplit_replay::figures::drawing::Drawing;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::built_in::as_lab;
+use netsplit_scenario::scenario::phrase::Phrase;
+use netsplit_session::finding::FindingOptions;
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -100,14 +102,15 @@ fn the_diagram_keeps_its_cards_while_a_drag_relieves_one_and_lengthens_a_label()
                 .steady_diagram(drawing, Gesture { count, is_active: true, ..Gesture::default() });
         };
         let diagram = Diagram::new(run.summary.topology.clone(), Vec::new());
-        draw_adjusted(
-            &diagram,
-            &Sheet::fixed(STAGE, &[]),
-            (&frame, Highlight::NONE),
-            &Marks::default(),
-            &keep_cards,
-        )
-        .nodes
+        diagram
+            .draw_highlighted(
+                &Sheet::fixed(STAGE, &[]),
+                &frame,
+                &Marks::default(),
+                Highlight::NONE,
+                &keep_cards,
+            )
+            .nodes
     });
     assert_eq!(before, after);
 }

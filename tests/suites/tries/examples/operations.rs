@@ -1,8 +1,8 @@
 //! Every figure of an operation draws the same request after a drag, with the duration and the outcome that it has in the new run.
 
-use netsplit_core::internal::model::Subject;
-use netsplit_core::internal::replay::Example;
-use netsplit_core::internal::session::FindingOptions;
+use netsplit_labs::subject::Subject;
+use netsplit_replay::figures::example::Example;
+use netsplit_session::finding::FindingOptions;
 use rayon::prelude::*;
 
 use super::Opening;

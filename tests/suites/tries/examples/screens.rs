@@ -1,14 +1,14 @@
 //! Moves each latency or failure slider of a lab's opening screen by a third and back, and compares what a reader sees.
 
-use netsplit_core::figures::Figure;
-use netsplit_core::internal::analysis::MAX_STATEMENT_WORDS;
-use netsplit_core::internal::replay::{Continuity, Gesture};
-use netsplit_core::internal::session::{
-    Finder, Finding, coarse_scale, default_controls, opening_controls,
-};
+use netsplit_analysis::diagnosis::MAX_STATEMENT_WORDS;
 use netsplit_picture::figure::draw_interactive;
 use netsplit_picture::geometry::Rect;
 use netsplit_picture::scene::{Element, Shape};
+use netsplit_replay::figures::Figure;
+use netsplit_replay::figures::continuity::{Continuity, Gesture};
+use netsplit_session::finding::{Finder, Finding};
+use netsplit_session::session::curves::coarse_scale;
+use netsplit_session::session::simple_view::{default_controls, opening_controls};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 

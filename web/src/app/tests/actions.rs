@@ -1,20 +1,20 @@
 //! Tests that the page stays with the reader's fault: in its headline, its loop, another seed, and undo.
 
-use netsplit_analysis::experiment;
-use netsplit_model::replay::Replay;
-use netsplit_replay::internal::drawing::{self, Drawing};
-use netsplit_replay::internal::figure_for;
-use netsplit_session::internal::MessageTiming;
+use netsplit_replay::figures::drawing::{self, Drawing};
+use netsplit_replay::figures::message;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner;
+use netsplit_session::message_fault::MessageTiming;
 
 use super::*;
 use crate::store::Intervention;
 use crate::ui::shared::Shared;
 
 fn drawing_of(state: &State) -> Drawing {
-    let run = experiment::run(&document_of(state.design()), state.seed()).unwrap();
+    let run = runner::run(&document_of(state.design()), state.seed()).unwrap();
     let query = state.figure_query("transaction:transfer");
     let at = netsplit_base::time::Instant::from_secs(state.playback.cursor());
-    let figure = figure_for(&Replay::new(run.plan, run.recording), &query, at).unwrap();
+    let figure = Replay::new(run.plan, run.recording).figure_for(&query, at).unwrap();
     drawing::of(&figure).clone()
 }
 
@@ -44,7 +44,7 @@ fn a_paused_figure_stays_on_the_lost_message_and_the_headline_names_it() {
     assert_ne!(reseeded.playback.cursor(), dragged.playback.cursor());
     for state in [acted, dragged, reseeded, reopened] {
         let message = drawing_of(&state).messages.swap_remove(0);
-        assert_eq!(message.delivery, drawing::Delivery::Lost, "{}", address_bar_link(&state));
+        assert_eq!(message.delivery, message::Delivery::Lost, "{}", address_bar_link(&state));
         assert_eq!(message.stop().as_secs(), state.playback.cursor());
         let [from, to] = &message.labels;
         assert_eq!(state.action_label(), Some(format!("Message from {from} to {to} lost")));

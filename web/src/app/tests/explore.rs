@@ -37,7 +37,7 @@ fn the_address_keeps_the_tab_and_the_view_below_the_figure() {
 #[test]
 fn a_number_or_an_slo_opens_its_chart() {
     let link = Link::open("lab=start&rate=20/s", "");
-    let summary = netsplit_analysis::experiment::run(&link.document, 1).unwrap().summary;
+    let summary = netsplit_scenario::runner::run(&link.document, 1).unwrap().summary;
     let slo = summary.objectives[0].want.clone();
     let mut state = Rc::new(open(&link)).after(ran(1, summary, 0.0));
     for (metric, chart, section) in [

@@ -1,13 +1,13 @@
 //! Tests of a new user's first gestures: a drag, Stop, clicks in the palette, and a paste.
 
-use netsplit_analysis::experiment;
+use netsplit_scenario::runner;
 use netsplit_session::editor::palette;
-use netsplit_session::internal::{Finder, FindingOptions};
+use netsplit_session::finding::{Finder, FindingOptions};
 
 use super::links::{finish_runs, visit};
 use super::*;
 use crate::store::{EntryContext, Environment};
-use netsplit_session::internal::Target;
+use netsplit_session::screen::target::Target;
 
 fn home() -> Rc<State> {
     let environment = Environment {
@@ -45,7 +45,7 @@ fn click_all(state: Rc<State>, kinds: &[&str]) -> Rc<State> {
 fn calls(state: &State) -> Vec<String> {
     let mut document = document_of(state.design());
     document.set("duration", json!("2.1s")).unwrap();
-    let summary = experiment::summarise(&document, 1).unwrap();
+    let summary = runner::summarise(&document, 1).unwrap();
     let mut names: Vec<_> =
         summary.topology.routes.iter().map(|route| route.name.clone()).collect();
     names.sort();
@@ -110,13 +110,13 @@ fn the_home_page_has_no_crash_until_the_first_click() {
     let state = home();
     assert_eq!(state.pending_target(), Some(Target::Part("app/2".to_owned())));
     let healthy = document_of(state.design());
-    let before = experiment::run(&healthy, 1).unwrap();
+    let before = runner::run(&healthy, 1).unwrap();
     assert_eq!(before.summary.metric("availability").unwrap().value, Some(1.0));
     assert_eq!(before.summary.notices, [""; 0]);
     let clicked = state.after(Action::Step(Step::Introduction(0)));
     assert!(!clicked.settings.is_changed());
     let crashed = document_of(clicked.design());
-    let after = experiment::run(&crashed, 1).unwrap();
+    let after = runner::run(&crashed, 1).unwrap();
     let options =
         FindingOptions { metrics: vec!["availability".to_owned()], ..FindingOptions::default() };
     let finding = Finder::default().find(&crashed, &after, Some(&healthy), &options).unwrap();

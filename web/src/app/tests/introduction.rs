@@ -1,12 +1,14 @@
 //! Tests that a caption or an opening statement is shown only with the picture that it describes.
 
 use netsplit_formats::block::Block;
-use netsplit_model::presets;
-use netsplit_session::internal::{coarse_scale, is_slider};
+use netsplit_labs::presets;
+use netsplit_session::session::curves::coarse_scale;
+use netsplit_session::session::simple_view::is_slider;
 
 use super::*;
 use crate::store::Environment;
-use netsplit_session::internal::{Heading, Target};
+use netsplit_session::screen::heading::Heading;
+use netsplit_session::screen::target::Target;
 
 pub(super) fn open_simple_view(query: &str) -> Rc<State> {
     Rc::new(open(&Link::open(query, ""))).process_requests()
@@ -136,7 +138,8 @@ fn the_caption_follows_the_cursor() {
 #[ignore = "slow: cargo xtask test"]
 fn the_last_page_of_every_introduction_survives_a_drag_there_and_back() {
     for lab in presets::all() {
-        let count = netsplit_scenario::internal::ResolvedPage::all(&lab.document()).len();
+        let count =
+            netsplit_scenario::scenario::introduction::ResolvedPage::all(&lab.document()).len();
         if count == 0 {
             continue;
         }
@@ -203,7 +206,7 @@ fn a_design_without_a_title_is_headed_by_its_nodes() {
         let workload = r#"{ "users": { "loop": "open", "to": "shop", "rate": "1/s" } }"#;
         let text = format!(r#"{{ "v": 1, {title} "nodes": {nodes}, "workload": {workload} }}"#);
         let document =
-            netsplit_model::scenario::Document::from_value(serde_json::from_str(&text).unwrap());
+            netsplit_scenario::scenario::Document::from_value(serde_json::from_str(&text).unwrap());
         let opened = OpenedLink::of(&Link::to(document.unwrap())).unwrap();
         assert_eq!(State::start(&opened, Environment::default()).heading(), heading);
     }
@@ -212,7 +215,8 @@ fn a_design_without_a_title_is_headed_by_its_nodes() {
 #[test]
 fn every_page_has_its_own_heading_and_names_the_server_to_click() {
     for preset in presets::all() {
-        let pages = netsplit_scenario::internal::ResolvedPage::all(&preset.document());
+        let pages =
+            netsplit_scenario::scenario::introduction::ResolvedPage::all(&preset.document());
         for (index, page) in pages.iter().enumerate() {
             let is_new = pages[..index].iter().all(|earlier| earlier.heading != page.heading);
             assert!(page.heading.is_some() && is_new, "{} {index}", preset.id);
@@ -230,7 +234,8 @@ fn every_page_has_its_own_heading_and_names_the_server_to_click() {
 #[ignore = "slow: cargo xtask test"]
 fn a_click_crashes_the_server_of_a_page_and_playback_starts_there() {
     for preset in presets::all() {
-        let pages = netsplit_scenario::internal::ResolvedPage::all(&preset.document());
+        let pages =
+            netsplit_scenario::scenario::introduction::ResolvedPage::all(&preset.document());
         let Some(server) = pages.last().and_then(|page| page.crash.clone()) else { continue };
         let opened = visit(&format!("lab={}&intro={}", preset.id, pages.len()));
         assert_eq!(opened.pending_target(), Some(Target::Part(server)));

@@ -80,7 +80,7 @@ fn a_link_keeps_settings_that_its_step_does_not_set() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_link_restores_every_step_whether_waiting_or_done() {
-    for preset in netsplit_model::presets::all() {
+    for preset in netsplit_labs::presets::all() {
         let lab = visit(&format!("?lab={}&intro=0", preset.id));
         for step in (0..lab.outline().tries.len() as u32).map(Step::Try) {
             let before_step = finish_runs(Rc::clone(&lab).after(Action::Approach(step)));

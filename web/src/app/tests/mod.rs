@@ -25,21 +25,23 @@ use netsplit_analysis::views::Operations;
 use netsplit_base::frame::Frame;
 use netsplit_base::params::Issue;
 use netsplit_base::summary::{CheckOutcome, Evidence, Summary, Verdict};
-use netsplit_model::link::{Link, pack};
-use netsplit_model::scenario::{Document, Widget};
+use netsplit_labs::link::{Link, pack};
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
+use netsplit_scenario::scenario::{Document, Tab, Widget};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{Reading, ScenarioText};
+use netsplit_session::session::message::Reading;
 use netsplit_session::session::{Design, Documents, OpenedLink, Response, Source};
 use serde_json::json;
 
 use crate::store::race::{RaceCommand, RaceReport};
 use crate::store::{
     Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, SavedContent, Section,
-    Selection, State, Step, Tab, Topic, Window,
+    Selection, State, Topic, Window,
 };
 use crate::studies::state::Sweep;
 use crate::workers::reader::queries::Query;
 use crate::workers::session::RunResult;
+use netsplit_session::screen::lesson::Step;
 use worker::{settle, visit, written};
 
 /// Drives the reducer with a synchronous worker.

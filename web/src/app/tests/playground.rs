@@ -1,5 +1,6 @@
 use netsplit_base::summary::ObjectiveResult;
-use netsplit_model::figures::{DIAGRAM, FigureName};
+use netsplit_replay::figures::FigureName;
+use netsplit_scenario::scenario::DIAGRAM;
 use netsplit_session::session::EditCommand;
 
 use super::*;
@@ -132,7 +133,7 @@ fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
 /// The first lab, with the pointer on a slider of the Settings tab.
 fn hovering_in_settings() -> Rc<State> {
     let kind = netsplit_base::params::Kind::Count;
-    let scale = netsplit_session::internal::Scale::new(kind, (1.0, 20.0), false, None);
+    let scale = netsplit_session::session::scale::Scale::new(kind, (1.0, 20.0), false, None);
     let name = "nodes.app.replicas".to_owned();
     let slider = crate::store::ActiveSlider { name, kind, scale, position: 2, last_move: 0 };
     let state = start_lab().after(run_result(1, 0.0));

@@ -1,9 +1,10 @@
 //! A step's action adds to the reader's settings, and sliders keep a design valid.
 
-use netsplit_analysis::experiment;
-use netsplit_model::presets;
-use netsplit_model::scenario::ControlState;
-use netsplit_session::internal::{Target, all_controls};
+use netsplit_labs::presets;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::ControlState;
+use netsplit_session::screen::target::Target;
+use netsplit_session::session::simple_view::all_controls;
 
 use super::*;
 use crate::sample::{Sample, property_test};
@@ -101,7 +102,7 @@ fn sliders_never_reach_an_invalid_design(sample: Sample) {
             let control = controls[choose(controls.len())].clone();
             let Some(text) = end_of(&control, choose(2) == 0) else { continue };
             state = state.after(set_control(&control.name, &text, false));
-            let plan = experiment::plan(&document_of(state.design()));
+            let plan = runner::plan(&document_of(state.design()));
             assert!(plan.is_ok(), "{id}: {} = {text}: {:?}", control.name, plan.err());
             let input = FieldInput::find(state.edits.field_inputs(), &control.name);
             refused.extend(input.map(|input| format!("{id}: {input:?}")));

@@ -3,8 +3,8 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use netsplit_formats::block::Block;
-use netsplit_picture::internal::Poster;
-use netsplit_session::internal::Statement;
+use netsplit_picture::poster::Poster;
+use netsplit_session::screen::statement::Statement;
 
 use super::worker::open_screen;
 use super::*;

@@ -3,9 +3,9 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use netsplit_formats::block::Block;
-use netsplit_model::scenario::Kind;
-use netsplit_scenario::internal::PartSlider;
-use netsplit_session::internal::Adjustment;
+use netsplit_scenario::scenario::Kind;
+use netsplit_scenario::scenario::part_slider::PartSlider;
+use netsplit_session::editor::adjustment::Adjustment;
 use serde_json::Value;
 
 use super::*;

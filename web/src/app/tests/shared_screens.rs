@@ -2,11 +2,15 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use netsplit_formats::block::{Block, Resolved};
-use netsplit_formats::internal::variant_json;
-use netsplit_picture::internal::{Poster, Stage, run_link};
-use netsplit_scenario::internal::as_lab;
-use netsplit_session::internal::{Screen, Target, Venue, coarse_scale};
+use netsplit_formats::block::{Block, Resolved, variant_json};
+use netsplit_picture::poster::Poster;
+use netsplit_picture::stage::Stage;
+use netsplit_picture::stage::panel::run_link;
+use netsplit_scenario::scenario::built_in::as_lab;
+use netsplit_session::screen::Screen;
+use netsplit_session::screen::lesson::Venue;
+use netsplit_session::screen::target::Target;
+use netsplit_session::session::curves::coarse_scale;
 use serde_json::Value;
 
 use super::statements::{drag, own_design};
@@ -289,8 +293,7 @@ fn they_keep_an_authors_comparison_fix_step_numbers_and_workspace() {
     };
     let tiles = Some(vec![format!("p50 of {ODD_TYPE}")]);
     let odd_tiles =
-        netsplit_model::internal::View { tiles, ..with_encoded_link(&opened).linked_view() }
-            .address();
+        netsplit_labs::view::View { tiles, ..with_encoded_link(&opened).linked_view() }.address();
     let screens = [
         drag(Rc::clone(&opened), "timeout", "60ms"),
         take(vec![fix()]),
@@ -304,7 +307,7 @@ fn they_keep_an_authors_comparison_fix_step_numbers_and_workspace() {
     ];
     assert!(screens[0].comparison_run().is_some() && screens[1].race.fix_statement().is_some());
     assert!(screens[5].screen.numbers.contains(&format!("p50 of {ODD_TYPE}")));
-    let lab = netsplit_model::presets::first().document();
+    let lab = netsplit_labs::presets::first().document();
     let problems: Vec<_> = screens.iter().flat_map(|screen| differences(screen, &lab)).collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }

@@ -1,11 +1,12 @@
 //! Tests of the stage's sliders: the slider in use, and the latency and failure rate that every lab offers.
 
-use netsplit_analysis::experiment;
-use netsplit_analysis::internal::distinct;
-use netsplit_model::presets;
-use netsplit_model::scenario::{ControlState, StandardSlider, apply};
-use netsplit_scenario::internal::{PartSetting, PartSlider};
-use netsplit_session::internal::{coarse_scale, is_clear_change};
+use netsplit_analysis::distinct::distinct;
+use netsplit_labs::presets;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
+use netsplit_scenario::scenario::{ControlState, StandardSlider};
+use netsplit_session::session::curves::{coarse_scale, is_clear_change};
 
 use super::introduction::open_simple_view;
 use super::*;
@@ -50,7 +51,7 @@ fn assert_unique(labels: &[String], state: &State) {
 
 /// The labels and captions of the sliders of every node, instance and link.
 fn part_labels(design: &Design) -> Vec<String> {
-    let plan = experiment::plan(&document_of(design)).unwrap();
+    let plan = runner::plan(&document_of(design)).unwrap();
     let topology = &plan.shape.topology;
     let name = |process: u32| &topology.processes[process as usize].name;
     let mut parts: Vec<_> = topology.nodes.iter().map(|node| node.name.clone()).collect();
@@ -145,7 +146,7 @@ fn changes_a_metric(design: &Design, slider: &ControlState) -> bool {
     let [low, high] = [0, scale.last()].map(|position| {
         let mut document = document_of(design);
         apply(&mut document, &slider.name, &kind.print(scale.value(position))).unwrap();
-        experiment::run(&document, 1).unwrap().summary
+        runner::run(&document, 1).unwrap().summary
     });
     low.metrics.iter().any(|metric| {
         let values = metric.value.zip(high.metric(&metric.id).and_then(|other| other.value));

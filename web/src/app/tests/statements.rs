@@ -1,7 +1,7 @@
 //! Tests the rules of the statement.
 
-use netsplit_model::presets;
-use netsplit_session::internal::Statement;
+use netsplit_labs::presets;
+use netsplit_session::screen::statement::Statement;
 
 use super::*;
 use crate::store::Destination;

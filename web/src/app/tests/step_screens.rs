@@ -1,9 +1,11 @@
 //! Tests the heading, the check line, the chart and the numbers of the labs' steps.
 
-use netsplit_model::presets;
-use netsplit_model::scenario::StepTarget;
-use netsplit_scenario::internal::cause::Family;
-use netsplit_session::internal::{Heading, Statement, checks};
+use netsplit_labs::presets;
+use netsplit_scenario::cause::Family;
+use netsplit_scenario::scenario::StepTarget;
+use netsplit_session::screen::heading::Heading;
+use netsplit_session::screen::statement::Statement;
+use netsplit_session::session::checks::checks;
 
 use super::*;
 

@@ -2,7 +2,8 @@
 
 use super::*;
 use crate::store::{EntryContext, Environment};
-use netsplit_session::internal::{Target, is_lab_design};
+use netsplit_session::screen::target::Target;
+use netsplit_session::session::is_lab_design;
 
 #[test]
 fn queued_changes_keep_their_order_while_the_worker_is_busy() {
@@ -68,7 +69,7 @@ fn opening_a_file_succeeds_or_reports_an_error() {
         let text = text.to_owned();
         start_lab().after(Action::Open(Source::File { name, text }, HistoryMode::Push))
     };
-    let text = netsplit_model::presets::first().text;
+    let text = netsplit_labs::presets::first().text;
     assert!(
         open_file(text).settings.lab().is_none() && open_file(text).address.history_url().is_some()
     );
@@ -83,7 +84,7 @@ fn opening_a_file_succeeds_or_reports_an_error() {
 
 #[test]
 fn every_lab_survives_the_transfer_from_the_worker() {
-    for preset in netsplit_model::presets::all() {
+    for preset in netsplit_labs::presets::all() {
         let sent = OpenedLink::of(&Link::open(&format!("lab={}", preset.id), "")).unwrap();
         let received: OpenedLink =
             postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
@@ -97,7 +98,7 @@ fn every_lab_survives_the_transfer_from_the_worker() {
 fn a_step_waits_for_the_reader_to_reach_its_design() {
     let mut step_count = 0;
     let mut waiting_count = 0;
-    for preset in netsplit_model::presets::all() {
+    for preset in netsplit_labs::presets::all() {
         let lab = Rc::new(open(&Link::open(&format!("lab={}&intro=0", preset.id), "")));
         for step in (0..lab.outline().tries.len() as u32).map(Step::Try) {
             let after_step = Rc::clone(&lab).after(Action::Step(step));
@@ -175,7 +176,7 @@ fn an_embedded_step_before_the_first_fault_keeps_its_answer_back() {
         { "says": "No answer.", "at": "20s" },
     ]);
     document.set("story.tries", steps).unwrap();
-    let summary = netsplit_analysis::experiment::run(&document, 1).unwrap().summary;
+    let summary = netsplit_scenario::runner::run(&document, 1).unwrap().summary;
     for (view, expected) in
         [("0", [Some("Yes."), Some("It crashed."), None]), ("1", [None, Some("It crashed."), None])]
     {

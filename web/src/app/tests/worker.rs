@@ -2,13 +2,13 @@
 
 use std::cell::RefCell;
 
-use netsplit_analysis::experiment;
-use netsplit_analysis::internal::measure_causes;
+use netsplit_analysis::diagnosis::measure_causes;
 use netsplit_base::time::Instant;
-use netsplit_model::replay::{Replay, narration};
-use netsplit_replay::internal::{figure_for, set_highlight};
+use netsplit_replay::replay::{Replay, narration};
+use netsplit_scenario::runner;
 use netsplit_scenario::runner::Run;
-use netsplit_session::internal::{Finder, Statement};
+use netsplit_session::finding::Finder;
+use netsplit_session::screen::statement::Statement;
 
 use super::*;
 use crate::store::race::VariantResult;
@@ -28,7 +28,7 @@ pub(super) fn run_of(design: &Design, seed: u32) -> Rc<Run> {
         if let Some((.., run)) = runs.iter().find(|run| run.0 == design.into() && run.1 == seed) {
             return Rc::clone(run);
         }
-        let mut run = experiment::run(&document_of(design), seed).unwrap();
+        let mut run = runner::run(&document_of(design), seed).unwrap();
         narration::add(&mut run.summary, &run.plan, &run.recording);
         runs.truncate(KEPT_RUNS);
         runs.insert(0, (design.into(), seed, Rc::new(run)));
@@ -100,7 +100,7 @@ fn trade_off(state: &State) -> Option<Action> {
     Some(Action::Raced(RaceReport::Weighed(key, found)))
 }
 
-fn finding(state: &State, key: netsplit_session::internal::FindingKey) -> Action {
+fn finding(state: &State, key: netsplit_session::session::explainer::FindingKey) -> Action {
     let side = key.variant.and_then(|index| state.race.variants()[index as usize].run());
     let (design, seed) = side.map_or((state.design(), state.seed()), |run| (&run.design, run.seed));
     let before =
@@ -118,13 +118,13 @@ fn with_figure(mut state: Rc<State>) -> Rc<State> {
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     if state.screen.is_elsewhere {
         measure_causes(&replay, &run);
-        set_highlight(&replay, &state.findings.highlight_of(state.runs.shown_id()));
+        replay.set_highlight(&state.findings.highlight_of(state.runs.shown_id()));
     }
     for is_listed in [false, true] {
         let query = state.figure_query(state.stage().wanted_figure());
-        let is_drawn = is_listed && query.id != netsplit_model::figures::DIAGRAM;
+        let is_drawn = is_listed && query.id != netsplit_scenario::scenario::DIAGRAM;
         let figure = is_drawn
-            .then(|| figure_for(&replay, &query, Instant::from_secs(state.playback.cursor())));
+            .then(|| replay.figure_for(&query, Instant::from_secs(state.playback.cursor())));
         let (names, figure) = (replay.figures(), figure.flatten().map(Box::new));
         let response = Response::Figure { run: state.runs.shown_id(), names, figure };
         state = state.after(Action::Received(Box::new(response)));

@@ -1,17 +1,19 @@
 //! The JavaScript API. `netsplit.js` exports it, and `netsplit.d.ts` declares its types.
 
 use js_sys::{Array, Error, JSON, Map, Object, Reflect};
-use netsplit_analysis::experiment;
-use netsplit_analysis::internal::default_caveats;
+use netsplit_analysis::diagnosis::answer::default_caveats;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::{Line, Summary};
 use netsplit_formats::block::Source;
-use netsplit_formats::internal::{block_link, block_revisions, is_plain_json, parse_block};
-use netsplit_model::link::Link;
-use netsplit_model::presets;
-use netsplit_model::scenario::{self, Document};
-use netsplit_scenario::internal::{inherit_lab, is_lab, with_units};
-use netsplit_session::internal::{block_address, retimed_link};
+use netsplit_formats::block::revision::block_revisions;
+use netsplit_formats::reader::blocks::{block_link, parse_block};
+use netsplit_formats::reader::is_plain_json;
+use netsplit_labs::link::Link;
+use netsplit_labs::presets;
+use netsplit_scenario::scenario::built_in::{inherit_lab, is_lab};
+use netsplit_scenario::scenario::{Document, with_units};
+use netsplit_scenario::{editing, runner, scenario};
+use netsplit_session::message_fault::opening::{block_address, retimed_link};
 use netsplit_web::workers::protocol::{plain, set};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
@@ -50,7 +52,7 @@ pub fn resolve_run(
     revisions: &Map,
 ) -> Result<Array, JsValue> {
     let resolved = apply_options(scenario, options, Catalog { labs, revisions })
-        .and_then(|resolved| experiment::plan(&resolved.0.document).map(|_| resolved));
+        .and_then(|resolved| runner::plan(&resolved.0.document).map(|_| resolved));
     let (link, sample) =
         resolved.map_err(|issues| scenario_error(&with_positions(scenario, issues)))?;
     Ok(Array::of4(
@@ -163,7 +165,7 @@ fn apply_options(
         if let Some(interval) = get_option(&options, "sample") {
             sample_interval = Some(parse_sample_interval(&interval)?);
         }
-        scenario::change(&mut link.document, &parse_settings(&options)?)?;
+        editing::change(&mut link.document, &parse_settings(&options)?)?;
         inherit_lab(&link.original, &mut link.document);
     }
     Ok((link, sample_interval))
@@ -176,7 +178,7 @@ fn run_scenario(
     catalog: Catalog<'_>,
 ) -> Result<Summary, Issues> {
     let (link, sample_interval) = apply_options(scenario, options, catalog)?;
-    let run = experiment::run_sampled(&link.document, link.seed, sample_interval)?;
+    let run = runner::run_sampled(&link.document, link.seed, sample_interval)?;
     let defaults = default_caveats(&run, link.seed);
     let mut summary = run.summary;
     summary.edit_caveats(|caveats| caveats.extend(defaults));
@@ -190,7 +192,7 @@ fn with_positions(scenario: &JsValue, issues: Issues) -> Issues {
     let Some(text) = scenario.as_string().filter(|text| is_json(text)) else {
         return issues;
     };
-    match Document::parse(&text).and_then(|document| experiment::plan(&document)) {
+    match Document::parse(&text).and_then(|document| runner::plan(&document)) {
         Err(text_issues) if text_issues == issues => scenario::located(&text, issues),
         _ => issues,
     }

@@ -1,9 +1,9 @@
 //! Resolves the `netsplit` blocks of a document for the `<netsplit-lab>` element.
 
-use netsplit_formats::block::{Block, BlockError, Source};
-use netsplit_formats::internal::{block_revisions, variant_json, with_engine};
-use netsplit_model::presets::{self, Revision};
-use netsplit_session::internal::block_address;
+use netsplit_formats::block::revision::{block_revisions, with_engine};
+use netsplit_formats::block::{Block, BlockError, Source, variant_json};
+use netsplit_labs::presets::{self, Revision};
+use netsplit_session::message_fault::opening::block_address;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 

@@ -1,7 +1,8 @@
 //! The buttons that start, change and end a race.
 
-use netsplit_model::link::LONGEST_NAME;
-use netsplit_session::internal::{Choice, Difference};
+use netsplit_labs::link::LONGEST_NAME;
+use netsplit_session::race::differences::Difference;
+use netsplit_session::race::split::Choice;
 use yew::prelude::*;
 
 use crate::store::race::{RaceCommand, SideId, Variant};

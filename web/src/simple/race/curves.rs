@@ -2,12 +2,14 @@
 
 use netsplit_base::params::Kind;
 use netsplit_base::summary::{Metric, Polarity};
-use netsplit_session::internal::{Scale, is_noticeable};
+use netsplit_session::race::numbers::is_noticeable;
+use netsplit_session::session::scale::Scale;
 use yew::prelude::*;
 
 use crate::simple::curve::{SliderSamples, first_varying_metric, legend};
-use crate::simple::plot::{self, Series, ValueRange};
+use crate::simple::plot;
 use crate::store::race::{Race, SideCurves, SideId};
+use netsplit_picture::chart::value_range::{Series, ValueRange};
 
 /// The sides of a race, with their curves.
 #[derive(Clone, PartialEq)]

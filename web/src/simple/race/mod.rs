@@ -7,7 +7,7 @@ mod statement;
 
 use netsplit_base::params::counted;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_session::internal::DOES_NOT_APPLY;
+use netsplit_session::race::numbers::DOES_NOT_APPLY;
 use yew::prelude::*;
 
 use super::{results, stage};

@@ -1,9 +1,14 @@
 //! The picture of one side, whose parts open the same dock as a single design's.
 
-use netsplit_model::internal::Pictures;
-use netsplit_replay::internal::drawing::{self, TimeMap};
-use netsplit_replay::internal::{Beats, Gesture, LabelChange, on_shared_axis};
-use netsplit_session::internal::{CurveQuery, FindingKey, blueprint};
+use netsplit_labs::view::Pictures;
+use netsplit_replay::figures::architecture::blueprint::LabelChange;
+use netsplit_replay::figures::beats::Beats;
+use netsplit_replay::figures::continuity::Gesture;
+use netsplit_replay::figures::time_map::{TimeMap, on_shared_axis};
+use netsplit_replay::figures::{design, drawing};
+use netsplit_session::session::explainer::FindingKey;
+use netsplit_session::session::prefetch::CurveQuery;
+use netsplit_session::session::simple_view::blueprint;
 use yew::prelude::*;
 
 use crate::controls::hint::missing_points;
@@ -106,7 +111,7 @@ fn Pane(props: &PaneProps) -> Html {
         |(figure, axes, changes)| {
             let mut figure = figure.clone()?;
             if !changes.is_empty() {
-                figure = Shared::new(drawing::with_changes(&figure, changes));
+                figure = Shared::new(design::with_changes(&figure, changes));
             }
             Some(on_shared_axis(&figure, axes).map_or(figure, Shared::new))
         },

@@ -1,7 +1,7 @@
 //! Measures the trade-off of a race. A worker of its own repeats the runs on more seeds, and any change ends that worker.
 
 use gloo_timers::callback::Timeout;
-use netsplit_session::internal::Statement;
+use netsplit_session::screen::statement::Statement;
 use yew::prelude::*;
 
 use crate::store::race::RaceReport;

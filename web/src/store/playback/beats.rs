@@ -1,7 +1,7 @@
 //! Moves playback between the beats of a written statement.
 
-use netsplit_replay::internal::Beats;
-use netsplit_session::internal::Rest;
+use netsplit_replay::figures::beats::Beats;
+use netsplit_session::session::Rest;
 
 use super::{Playback, PlaybackContext};
 use crate::store::message::Effects;

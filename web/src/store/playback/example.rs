@@ -1,14 +1,16 @@
 //! Keeps the example of the loop while the settings change, and adopts the loop of a finding.
 
 use netsplit_base::time::Instant;
-use netsplit_model::internal::Subject;
-use netsplit_replay::internal::{Example, LINK_PRECISION};
-use netsplit_session::internal::{Clip, Finding};
+use netsplit_labs::subject::Subject;
+use netsplit_replay::figures::cursor::LINK_PRECISION;
+use netsplit_replay::figures::example::Example;
+use netsplit_session::finding::Finding;
+use netsplit_session::finding::clip::Clip;
 
 use super::{LoopState, Playback, PlaybackContext, provisional_clip};
-use crate::store::Step;
 use crate::store::message::Effects;
 use crate::ui::shared::Shared;
+use netsplit_session::screen::lesson::Step;
 
 impl Playback {
     /// Begins a change of the settings, while the figure shows the example `drawn`.

@@ -1,8 +1,8 @@
 //! Playback around the reader's own faults.
 
-use netsplit_model::internal::{ReadersFault, Subject};
-use netsplit_replay::internal::Focus;
-use netsplit_session::internal::Clip;
+use netsplit_labs::subject::{ReadersFault, Subject};
+use netsplit_replay::figures::cursor::Focus;
+use netsplit_session::finding::clip::Clip;
 use netsplit_session::session::Design;
 
 use super::{LoopState, Playback, PlaybackContext, provisional_clip};

@@ -6,17 +6,22 @@ mod faults;
 mod marks;
 
 use netsplit_base::frame::Frame;
-use netsplit_model::internal::{ReadersFault, Subject, View};
-use netsplit_replay::internal::{Example, Focus};
-use netsplit_session::internal::{Clip, Finding, FindingKey, FindingOptions, Lesson};
-use netsplit_session::session::{Design, OpenedLink, SpeedProfile};
+use netsplit_labs::subject::{ReadersFault, Subject};
+use netsplit_labs::view::View;
+use netsplit_replay::figures::cursor::Focus;
+use netsplit_replay::figures::example::Example;
+use netsplit_session::finding::clip::Clip;
+use netsplit_session::finding::{Finding, FindingOptions};
+use netsplit_session::screen::lesson::{Lesson, Step};
+use netsplit_session::session::explainer::FindingKey;
+use netsplit_session::session::{Design, MAX_SPEED, MIN_SPEED, OpenedLink, SpeedProfile};
 
 use super::comparison::PendingReference;
 use super::layout::Layout;
 use super::message::{Effects, LessonMessage, Message, PanelMessage, RunsMessage, effects};
 use super::opening::linked_run;
 use super::runs::Runs;
-use super::{Destination, MAX_SPEED, MIN_SPEED, Section, Step};
+use super::{Destination, Section};
 use crate::ui::shared::Shared;
 use faults::EarlierScreen;
 

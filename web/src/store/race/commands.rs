@@ -1,7 +1,9 @@
 //! The reader's commands to a race. They wait until the designs of all sides are up to date.
 
-use netsplit_model::figures::DIAGRAM;
-use netsplit_session::internal::{Choice, Pair, PendingFix, SideDefinition, Split, SplitRequest};
+use netsplit_scenario::scenario::DIAGRAM;
+use netsplit_session::race::fix::PendingFix;
+use netsplit_session::race::lineup::SideDefinition;
+use netsplit_session::race::split::{Choice, Pair, Split, SplitRequest};
 use netsplit_session::session::Design;
 
 use super::Race;

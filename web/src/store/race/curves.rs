@@ -1,6 +1,6 @@
 //! The curves of the slider in use, one for each side of a race.
 
-use netsplit_session::internal::Curve;
+use netsplit_session::session::curves::Curve;
 
 use super::SideId;
 use crate::ui::shared::Shared;

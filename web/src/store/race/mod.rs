@@ -5,12 +5,15 @@ mod curves;
 mod setup;
 
 use netsplit_base::summary::CheckOutcome;
-use netsplit_replay::internal::drawing::TimeMap;
-use netsplit_session::internal::{
-    self, Choice, Curve, Difference, Differences, Lineup, LineupRequest, Pair, RaceKind, TradeOff,
-    TradeOffRequest, race_metrics,
-};
+use netsplit_replay::figures::time_map::TimeMap;
+use netsplit_session::race::differences::{Difference, Differences};
+use netsplit_session::race::lineup::{Lineup, LineupRequest};
+use netsplit_session::race::numbers::race_metrics;
+use netsplit_session::race::split::{Choice, Pair};
+use netsplit_session::race::trade_off::{TradeOff, TradeOffRequest};
+use netsplit_session::screen::results::{self, RaceKind};
 use netsplit_session::session::Design;
+use netsplit_session::session::curves::Curve;
 
 use super::Baseline;
 use super::comparison::Comparison;
@@ -349,7 +352,7 @@ impl Race {
     }
 
     /// The sides and their results, without the trade-off.
-    pub(super) fn results(&self) -> Option<internal::Race<'_>> {
+    pub(super) fn results(&self) -> Option<results::Race<'_>> {
         let kind = match self.is_readers() {
             true => RaceKind::Readers,
             false if self.is_of_step() => RaceKind::Step,
@@ -359,7 +362,7 @@ impl Race {
             .variants
             .iter()
             .map(|side| (side.name.as_str(), side.run().map(|run| &*run.summary)));
-        self.is_active().then(|| internal::Race {
+        self.is_active().then(|| results::Race {
             kind,
             sides: sides.collect(),
             differences: self.differences(),

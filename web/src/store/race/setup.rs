@@ -1,8 +1,11 @@
 //! The definition of a race's sides. It belongs to the undo history, like the design that the sides derive from.
 
-use netsplit_model::internal::View;
-use netsplit_model::link::LONGEST_NAME;
-use netsplit_session::internal::{Choice, Fork, ScenarioText, SideDefinition, StepScene};
+use netsplit_labs::link::LONGEST_NAME;
+use netsplit_labs::view::View;
+use netsplit_scenario::scenario::scenario_text::ScenarioText;
+use netsplit_session::race::lineup::{Fork, SideDefinition};
+use netsplit_session::race::split::Choice;
+use netsplit_session::session::StepScene;
 use netsplit_session::session::{Design, OpenedLink};
 use serde_json::Value;
 

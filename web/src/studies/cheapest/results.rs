@@ -4,7 +4,7 @@ use netsplit_analysis::experiment::optimize::{DesignResult, Outcome, Status};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_picture::chart;
-use netsplit_scenario::internal::bound_prefix;
+use netsplit_scenario::censoring::bound_prefix;
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch};

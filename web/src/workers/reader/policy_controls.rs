@@ -2,8 +2,8 @@
 
 use netsplit_analysis::experiment::seeds::Design;
 use netsplit_base::params::Kind;
-use netsplit_model::scenario::{Control, ControlState, Document, Widget};
-use netsplit_scenario::internal::settings::{Role, Setting};
+use netsplit_scenario::scenario::settings::{Role, Setting};
+use netsplit_scenario::scenario::{Control, ControlState, Document, Widget};
 
 use crate::workers::optimization::Over;
 

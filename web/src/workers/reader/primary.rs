@@ -1,6 +1,6 @@
 //! Selects the parameters that the inspector shows first.
 
-use netsplit_model::scenario::{ControlState, Document, Widget, parameters};
+use netsplit_scenario::scenario::{ControlState, Document, Widget, parameters};
 
 /// The client, node, call and fault keys that the inspector shows first, in display order.
 #[rustfmt::skip]

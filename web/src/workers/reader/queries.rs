@@ -1,19 +1,25 @@
 //! The queries that the reader worker evaluates. Each query carries its scenarios as text.
 
-use netsplit_analysis::experiment::{applicable_faults, summarise};
+use netsplit_analysis::experiment::applicable_faults;
 use netsplit_base::params::{Field, Issues, capitalize};
 use netsplit_base::summary::Metric;
-use netsplit_model::internal::path_control;
-use netsplit_model::scenario::{ControlState, Document, apply, parameters};
-use netsplit_scenario::internal::{
-    PartSetting, PartSlider, inactive_parameters, is_incident_metric, part_controls,
-};
-use netsplit_session::editor::{Edit, Zones, edit, provenance};
-use netsplit_session::internal::{
-    Lineup, LineupRequest, LinkedDesigns, OperationChoice, Pair, PartForm, SplitRequest, TradeOff,
-    TradeOffRequest, fault_domains, operation_choices, topic_metrics,
-};
+use netsplit_labs::path_control::path_control;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::editing::parts::part_controls;
+use netsplit_scenario::evaluation::incident::is_incident_metric;
+use netsplit_scenario::runner::summarise;
+use netsplit_scenario::scenario::needs::inactive_parameters;
+use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
+use netsplit_scenario::scenario::{ControlState, Document, parameters};
+use netsplit_session::editor::form::PartForm;
+use netsplit_session::editor::operations::{OperationChoice, operation_choices};
+use netsplit_session::editor::slo_choices::topic_metrics;
+use netsplit_session::editor::{Edit, Zones, edit, fault_domains, provenance};
+use netsplit_session::race::lineup::{Lineup, LineupRequest};
+use netsplit_session::race::split::{Pair, SplitRequest};
+use netsplit_session::race::trade_off::{TradeOff, TradeOffRequest};
 use netsplit_session::session::Documents;
+use netsplit_session::session::message::LinkedDesigns;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -193,7 +199,7 @@ impl Query for FaultOptions {
             wipe["wipe_disk"] = json!(true);
             let mut with_wipe = Document::clone(&document);
             with_wipe.intervene(wipe.clone());
-            if netsplit_model::runner::plan(&with_wipe).is_ok() {
+            if netsplit_scenario::runner::plan(&with_wipe).is_ok() {
                 faults.insert(index + 1, wipe);
             }
         }

@@ -1,5 +1,5 @@
-use netsplit_model::presets;
-use netsplit_model::scenario::apply;
+use netsplit_labs::presets;
+use netsplit_scenario::editing::apply;
 
 use super::queries::{FaultOptions, Parameters};
 use super::*;

@@ -4,7 +4,7 @@ use netsplit_analysis::experiment::seeds::Design;
 use netsplit_analysis::experiment::space::Space;
 use netsplit_base::params::{Issues, Kind};
 use netsplit_base::sort;
-use netsplit_model::scenario::{ControlState, Document, Widget, controls, parameters};
+use netsplit_scenario::scenario::{ControlState, Document, Widget, controls, parameters};
 use netsplit_session::session::Documents;
 use serde::{Deserialize, Serialize};
 
@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn policy_controls_are_varied_but_the_load_is_not() {
-        let scenario = netsplit_model::presets::first().document().text();
+        let scenario = netsplit_labs::presets::first().document().text();
         let result = Variables { scenario }.answer(&Documents::default()).unwrap();
         let defaults: Vec<_> = result.defaults.iter().map(Over::argument).collect();
         assert!(defaults.contains(&"attempts=1,2,3".to_owned()), "{defaults:?}");

@@ -1,8 +1,8 @@
 //! Encodes the simulation worker's messages. Chart values are transferred as raw arrays beside the serialized response.
 
 use js_sys::{Array, Float64Array};
-use netsplit_session::internal::Message;
 use netsplit_session::session::Response;
+use netsplit_session::session::message::Message;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::{Report, RunResult};

@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Weak;
 
-use netsplit_session::internal::Message;
 use netsplit_session::session::Response;
+use netsplit_session::session::message::Message;
 
 use super::codec::{Output, Simulator};
 use super::{Report, SessionState};

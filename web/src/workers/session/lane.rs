@@ -1,8 +1,8 @@
 //! Requests to the simulation worker are grouped by kind into lanes. A lane has at most one request in flight, and queues only the newest request
 //! behind it.
 
-use netsplit_session::internal::{Message, Reading, RunQuery};
 use netsplit_session::session::Response;
+use netsplit_session::session::message::{Message, Reading, RunQuery};
 
 use super::Report;
 

@@ -15,7 +15,7 @@ use std::rc::Rc;
 use js_sys::futures::spawn_local;
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
-use netsplit_session::internal::{Message, Reading, RunRequest};
+use netsplit_session::session::message::{Message, Reading, RunRequest};
 use netsplit_session::session::{Documents, Response};
 use web_sys::Worker;
 use yew::Callback;

@@ -9,12 +9,13 @@ use std::rc::Rc;
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
-use netsplit_model::scenario::{POSITIONS, read_json};
-use netsplit_picture::diagram::Marks;
+use netsplit_picture::diagram::{Drawn, Marks};
 use netsplit_picture::geometry::{Point, Rect};
-use netsplit_picture::internal::{Drawn, MAX_FITTED_NODES, Sheet, draw_adjusted};
-use netsplit_replay::internal::Highlight;
-use netsplit_replay::internal::drawing::Drawing;
+use netsplit_picture::layout::Sheet;
+use netsplit_picture::layout::design::MAX_FITTED_NODES;
+use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_replay::figures::drawing::Drawing;
+use netsplit_scenario::scenario::{POSITIONS, read_json};
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -155,11 +156,11 @@ fn use_view(props: &CanvasProps, camera: Option<Camera>) -> Rc<CanvasView> {
         let selected =
             selection.as_ref().and_then(|selection| selection_highlight(selection, topology));
         let marks = Marks { selected, interactive: true, ..Marks::default() };
-        Shared::new(draw_adjusted(
-            &diagram,
+        Shared::new(diagram.draw_highlighted(
             sheet,
-            (frame, Highlight::NONE),
+            frame,
             &marks,
+            Highlight::NONE,
             &allow_compact_cards,
         ))
     });

@@ -2,18 +2,21 @@
 
 use std::rc::Rc;
 
-use netsplit_base::internal::collect_map;
+use netsplit_base::collections::collect_map;
+use netsplit_picture::diagram::{Diagram, Drawn};
 use netsplit_picture::geometry::{Point, Rect};
-use netsplit_picture::internal::{Diagram, Drawn, Seats, Sheet, canvas_seats};
+use netsplit_picture::layout::Sheet;
+use netsplit_picture::layout::seats::Seats;
 use serde_json::{Value, json};
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::camera::Camera;
-use super::{CanvasProps, NodePositions, POSITIONS};
+use super::{CanvasProps, NodePositions};
 use crate::playback::diagram::selection_at_target;
 use crate::store::{Action, Selection};
 use crate::ui::shared::Shared;
+use netsplit_scenario::scenario::POSITIONS;
 
 pub(super) struct CanvasView {
     pub props: CanvasProps,
@@ -35,7 +38,7 @@ impl CanvasView {
 
     /// Moves a node to another seat. Saving every position keeps the other nodes in theirs.
     pub(super) fn reseat(&self, moved: impl FnOnce(&Seats) -> Seats) {
-        let seats = canvas_seats(&self.diagram, &self.sheet);
+        let seats = self.diagram.seats(&self.sheet);
         let moved = moved(&seats);
         if moved != seats {
             self.save_positions(moved.positions(&self.props.topology));

@@ -2,8 +2,8 @@
 
 use std::sync::LazyLock;
 
-use netsplit_core::params::is_same_term;
-use netsplit_core::scenario::annotated_schema;
+use netsplit_base::params::is_same_term;
+use netsplit_scenario::scenario::annotated_schema;
 use serde_json::Value;
 
 static SCHEMA: LazyLock<Value> = LazyLock::new(annotated_schema);

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
-use netsplit_core::presets;
-use netsplit_core::scenario::canonical_key;
+use netsplit_labs::presets;
+use netsplit_scenario::scenario::canonical_key;
 
 use super::*;
 

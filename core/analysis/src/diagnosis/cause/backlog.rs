@@ -1,15 +1,15 @@
 //! What limits the deliveries to a subscriber: redeliveries, an activity of its handler, or the number of events that it gets at once.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::settings_at;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_machines::events::DeliveryOrder;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness};
-use netsplit_scenario::internal::impact::{Subscription, subscriptions};
-use netsplit_scenario::internal::sentence::{HAS, Piece, Quantity, Sentence, sentence, verb};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place, Witness, words};
+use netsplit_scenario::node_kinds::{Subscription, subscriptions};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{HAS, Piece, Quantity, Sentence, verb};
 
 use super::critical_path::TracedRun;
 use super::deliveries::{Delivery, collect_deliveries};
-use super::{Place, words};
 
 /// A limit on deliveries holds events back if they use this fraction of it. Keys spread unevenly, so some partitions are idle.
 const MIN_USED_RATIO: f64 = 0.6;

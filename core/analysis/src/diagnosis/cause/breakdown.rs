@@ -1,11 +1,11 @@
 //! The rows of a latency breakdown.
 
 use netsplit_engine::plan::Shape;
-use netsplit_scenario::internal::cause::words::{Site, activity, state};
-use netsplit_scenario::internal::cause::{Delay, Mechanism};
-use netsplit_scenario::internal::sentence::sentence;
+use netsplit_scenario::cause::words::{Site, activity, state};
+use netsplit_scenario::cause::{Delay, Mechanism, Place};
+use netsplit_scenario::sentence;
 
-use super::{LatencyCategory, Place};
+use netsplit_replay::figures::request::latency_category::LatencyCategory;
 
 /// The public category of a delay.
 pub(super) fn category(delay: Delay) -> LatencyCategory {

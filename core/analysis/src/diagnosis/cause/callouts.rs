@@ -1,9 +1,9 @@
 //! Annotates the figures of a replay with the causes measured in its run.
 
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_replay::internal::{RequestCause, set_causes};
+use netsplit_replay::figures::causes::RequestCause;
 use netsplit_replay::replay::Replay;
-use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::cause::Harm;
 use netsplit_scenario::runner::Run;
 
 use super::change::{Profile, Profiler};
@@ -26,7 +26,7 @@ const HARMS: [Harm; 11] = [
 impl Profile {
     /// Adds this run's causes to the figures of its replay.
     pub fn annotate(&self, replay: &Replay) {
-        set_causes(replay, self.summary(), &|| self.request_causes());
+        replay.set_causes(self.summary(), &|| self.request_causes());
     }
 
     fn request_causes(&self) -> Vec<RequestCause> {
@@ -51,7 +51,7 @@ pub fn measure_causes(replay: &Replay, run: &Run) {
     if run.recording.truncated.is_some() || run.recording.sampled > 0 {
         return;
     }
-    set_causes(replay, &run.summary, &|| {
+    replay.set_causes(&run.summary, &|| {
         let recording = &run.recording;
         let facts = EvaluationContext::new(&run.plan, &run.recording);
         let is_needed = HARMS.iter().any(|harm| {

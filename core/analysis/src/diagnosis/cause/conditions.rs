@@ -2,23 +2,25 @@
 
 use std::cell::OnceCell;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
+use netsplit_base::status::Status;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{DecreeChange, Observed, Status};
+use netsplit_engine::vocabulary::{DecreeChange, Observed};
 use netsplit_machines::consensus::paxos;
 use netsplit_machines::replication::quorum::Regions;
-use netsplit_scenario::internal::cause::{Delay, vacancies};
-use netsplit_scenario::internal::{CoordinatorSettings, MESSAGE_LOSS};
+use netsplit_scenario::cause::{Delay, Place};
+use netsplit_scenario::node_kinds::two_phase::settings::CoordinatorSettings;
+use netsplit_scenario::scenario::fault_sentence::MESSAGE_LOSS;
+use netsplit_scenario::stores::leadership::vacancies::vacancies;
 
-use super::Place;
 use super::call_tree::{CallTree, Outage, outages};
 
 /// The number of samples that bound the latency of a link.

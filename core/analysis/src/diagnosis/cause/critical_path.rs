@@ -11,20 +11,21 @@
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
+use netsplit_base::status::Status;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::Lineage;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Annotation, Recording, Step};
-use netsplit_engine::vocabulary::{Outcome, Status};
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
+use netsplit_engine::simulation::lineage::Lineage;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place};
 
 use super::call_tree::{Attempt, Call, CallTree, Task, call_trees};
 use super::conditions::RunConditions;
 use super::deliveries::Delivery;
 use super::index::ObservationIndex;
 use super::lag::LogGrowth;
-use super::{LatencyCategory, Place};
+use netsplit_replay::figures::request::latency_category::LatencyCategory;
 
 /// A segment of a critical path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,6 +1,6 @@
 //! The delivery of each event to each subscriber, from the observations of a run.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::{Observation, Recording};

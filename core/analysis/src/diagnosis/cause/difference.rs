@@ -1,20 +1,18 @@
 //! Compares the latency breakdowns of slow and typical requests.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::Lineage;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::{Annotation, Step};
-use netsplit_scenario::internal::cause::Delay;
+use netsplit_engine::simulation::lineage::Lineage;
+use netsplit_scenario::cause::{Delay, Place};
 
 use super::critical_path::TracedRun;
-use super::{
-    Explanation, Group, LatencyBreakdown, LatencyCategory, LatencyComponent, Place, REST,
-    RequestSample, breakdown,
-};
+use super::{Explanation, Group, LatencyBreakdown, LatencyComponent, RequestSample, breakdown};
 use crate::views::Viewer;
+use netsplit_replay::figures::request::latency_category::{LatencyCategory, REST};
 
 /// The maximum number of latency components to list. The rest are summed.
 const MAX_COMPONENTS: usize = 8;

@@ -6,20 +6,22 @@
 //!
 //! The metrics `event_p99` and `event_mean` start at "stored". An event counts once for each subscriber.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Plan, Shape};
 use netsplit_engine::recording::Recording;
-use netsplit_scenario::internal::{bound_prefix, cause};
+use netsplit_scenario::cause;
+use netsplit_scenario::censoring::bound_prefix;
 use serde::{Deserialize, Serialize};
 
 use super::call_tree::{Attempt, Call, CallTree};
 use super::critical_path::TracedRun;
-use super::deliveries::{self, Delivery};
+use super::deliveries::Delivery;
 use super::groups::stratified_sample;
-use super::{Place, breakdown};
+use super::{breakdown, deliveries};
+use netsplit_scenario::cause::Place;
 
 /// The maximum number of deliveries to rank. Beyond it, they are sampled.
 const MAX_RANKED: usize = 40_000;

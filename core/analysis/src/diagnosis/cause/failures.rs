@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
@@ -13,14 +13,14 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Outcome, SagaChange};
 use netsplit_machines::transactions::saga::Phase;
-use netsplit_replay::internal::was_killed;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
+use netsplit_replay::figures::causes::was_killed;
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place, words};
 use serde::{Deserialize, Serialize};
 
+use super::breakdown;
 use super::call_tree::{Attempt, Call, CallTree};
 use super::critical_path::TracedRun;
 use super::groups::stratified_sample;
-use super::{Place, breakdown, words};
 
 /// The maximum number of failed requests to trace.
 const MAX_TRACED: usize = 1000;

@@ -1,13 +1,13 @@
 //! Indexes the observations of a run by request and process.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{CommitmentChange, Observed, ReplicaRole};
 use netsplit_machines::events::SourceChange;
 use netsplit_machines::transactions::two_phase::BranchState;
-use netsplit_scenario::internal::CoordinatorSettings;
+use netsplit_scenario::node_kinds::two_phase::settings::CoordinatorSettings;
 
 /// The observations that attributions look up.
 #[derive(Default)]

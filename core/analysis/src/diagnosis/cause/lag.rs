@@ -4,8 +4,8 @@ use netsplit_base::random::Sampler;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Observed;
 

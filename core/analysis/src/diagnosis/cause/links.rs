@@ -1,13 +1,12 @@
 //! Follows the cause of one request's harm to its root. Each rule sees one cause, its place, and the requests that were there at the time.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::kernel::Effect;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place, Witness};
 
-use super::Place;
 use super::attribution::awaited_calls;
 use super::call_tree::{Attempt, Call, CallTree, Task};
 use super::change::most_common;

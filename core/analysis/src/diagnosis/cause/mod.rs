@@ -30,15 +30,12 @@ use serde::{Deserialize, Serialize};
 pub use events::{EventDelays, EventPart, EventStage};
 pub use failures::{FailureCause, Failures};
 pub use groups::RequestSample;
-use netsplit_replay::figures::request::LatencyCategory;
+use netsplit_replay::figures::request::latency_category::LatencyCategory;
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_replay::figures::request::call_tree;
-use netsplit_replay::figures::request::latency_category::REST;
-use netsplit_scenario::internal::cause::Place;
-use netsplit_scenario::internal::cause::words;
 
 /// Why requests were slow, why they failed, and why events were late.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]

@@ -1,19 +1,20 @@
 //! Measures the policies that turn a fault or an ordinary load into harm: load balancing, and the burst of a rate limit.
 
 use netsplit_base::time::{Instant, SECOND};
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::plan::Selection;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::recording::TraceEvent;
 use netsplit_engine::vocabulary::NO_REQUEST;
 use netsplit_machines::resilience::RateSettings;
 use netsplit_machines::traffic::Policy;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness};
-use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence, verb};
-use netsplit_scenario::internal::{ResolvedLimit, limit_of};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place, Witness, words};
+use netsplit_scenario::node_kinds::limit_of;
+use netsplit_scenario::policies::resolved::ResolvedLimit;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Quantity, Sentence, verb};
 
 use super::conditions::node_of;
 use super::critical_path::TracedRun;
-use super::{Place, words};
 
 /// The fewest calls for which a replica's share is stated.
 const MIN_CALLS: u32 = 50;

@@ -7,7 +7,7 @@ use netsplit_base::random::Seed;
 use netsplit_base::time::Span;
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;
-use netsplit_model::presets;
+use netsplit_labs::presets;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
@@ -15,9 +15,10 @@ use serde_json::{Value, json};
 use super::critical_path::TracedRun;
 use super::*;
 use crate::experiment;
+use netsplit_scenario::runner;
 
 fn run(scenario: Value) -> Run {
-    experiment::run(&Document::from_value(scenario).unwrap(), 1).unwrap()
+    runner::run(&Document::from_value(scenario).unwrap(), 1).unwrap()
 }
 
 /// Repeats a run with every request traced.
@@ -45,7 +46,7 @@ fn time_by_activity(run: &Run) -> BTreeMap<LatencyCategory, f64> {
 #[ignore = "slow: cargo xtask test"]
 fn critical_path_segments_sum_to_latency_in_every_lab() {
     for preset in presets::all() {
-        let run = experiment::run(&preset.document(), 1).unwrap();
+        let run = runner::run(&preset.document(), 1).unwrap();
         let rerun = trace_all(&run);
         assert!(rerun.operations == run.recording.operations, "{}", preset.id);
         let traced_run = TracedRun::new(&run.plan, &run.recording, &rerun.steps);
@@ -174,7 +175,7 @@ fn waterfall_rows_nest_within_their_parents() {
 
 #[test]
 fn waterfalls_match_the_request_query() {
-    let run = experiment::run(&presets::first().document(), 1).unwrap();
+    let run = runner::run(&presets::first().document(), 1).unwrap();
     let operations = &run.recording.operations;
     let latency = |number: u32| {
         let request = &operations[number as usize];

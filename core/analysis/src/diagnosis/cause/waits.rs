@@ -2,10 +2,9 @@
 
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::{Activity, ActivityChain, Trigger};
-use netsplit_scenario::internal::cause::Delay;
+use netsplit_engine::simulation::lineage::{Activity, ActivityChain, Trigger};
+use netsplit_scenario::cause::{Delay, Place};
 
-use super::Place;
 use super::conditions::{node_of, outage_delay, paxos_parameters};
 use super::critical_path::CriticalPathBuilder;
 

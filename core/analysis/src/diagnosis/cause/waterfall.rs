@@ -5,12 +5,13 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Step;
-use netsplit_scenario::internal::cause::Delay;
+use netsplit_scenario::cause::{Delay, Place};
 
 use super::call_tree::{Attempt, Call, CallTree, Task};
 use super::critical_path::TracedRun;
-use super::{LatencyCategory, Place, Waterfall, WaterfallSpan, breakdown};
+use super::{Waterfall, WaterfallSpan, breakdown};
 use crate::views::Viewer;
+use netsplit_replay::figures::request::latency_category::LatencyCategory;
 
 /// The maximum number of rows. A request can make thousands of calls.
 const MAX_ROWS: usize = 80;

@@ -1,6 +1,6 @@
 //! Names the one setting of the user's that the reruns show to be at fault, whichever cure wins.
 
-use netsplit_scenario::internal::sentence::Sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::Candidate;
 use super::cures::Class;

@@ -1,8 +1,9 @@
 //! A combination of changes, in which each setting has one value.
 
-use netsplit_scenario::internal::Instance;
-use netsplit_scenario::internal::sentence::{Piece, Sentence, sentence};
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::only_instance::Instance;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Piece, Sentence};
 use serde_json::Value;
 
 use super::cures::{Class, Cure};

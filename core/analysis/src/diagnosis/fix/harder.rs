@@ -2,8 +2,10 @@
 
 use netsplit_base::params::{Field, Rate, Ratio};
 use netsplit_base::time::Span;
-use netsplit_scenario::internal::{MESSAGE_LOSS, PartSlider, standard_path, value_at};
 use netsplit_scenario::scenario::Scenario;
+use netsplit_scenario::scenario::fault_sentence::MESSAGE_LOSS;
+use netsplit_scenario::scenario::part_slider::PartSlider;
+use netsplit_scenario::scenario::{standard_path, value_at};
 use serde_json::{Value, json};
 
 use crate::guidance::advisor::system::parse_parameter;

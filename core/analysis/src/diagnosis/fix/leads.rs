@@ -4,8 +4,8 @@ use std::cell::OnceCell;
 
 use netsplit_engine::plan::Slo;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Delay, Family, Mechanism, Place};
-use netsplit_scenario::internal::{Declaration, ResultKind};
+use netsplit_scenario::cause::{Cause, Delay, Family, Mechanism, Place};
+use netsplit_scenario::results::{Declaration, ResultKind};
 use serde_json::Value;
 
 use super::Candidate;

@@ -5,7 +5,7 @@
 )]
 
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Delay, Mechanism, Vacancy};
+use netsplit_scenario::cause::{Delay, Mechanism, Vacancy};
 
 use super::cures::Cure::{self, *};
 use Owner::{Call, Node, Replication};

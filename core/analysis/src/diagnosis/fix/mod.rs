@@ -11,7 +11,7 @@ mod cures;
 mod faults;
 mod harder;
 mod leads;
-pub(crate) mod mechanisms;
+pub mod mechanisms;
 mod mitigation;
 mod restraint;
 mod retune;
@@ -19,6 +19,6 @@ pub(super) mod search;
 mod side_effects;
 mod suspects;
 pub(super) mod trials;
-pub(crate) mod words;
+pub mod words;
 
 pub(super) use candidate::Candidate;

@@ -8,8 +8,8 @@
 //! - A failover timeout spans several round trips between the replicas. `trials` tests the margin of other times by a rerun.
 
 use netsplit_base::params::Kind;
-use netsplit_scenario::internal::settings::{Setting, Tuning};
-use netsplit_scenario::internal::value_at;
+use netsplit_scenario::scenario::settings::{Setting, Tuning};
+use netsplit_scenario::scenario::value_at;
 use serde_json::Value;
 
 use super::Candidate;

@@ -6,7 +6,7 @@
 //! Free policies come first, nearest to the fault first. Replicas for an only instance come before a fallback, and higher limits and capacity last.
 //! A target for which the fix has no node to spare gets a fix of its own.
 
-use netsplit_scenario::internal::sentence::Sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::blame::blame;
 use super::cures::Class;
@@ -14,10 +14,10 @@ use super::leads::candidates;
 use super::side_effects::Objection;
 use super::trials::{Grade, TestedFix, Trial, Trials};
 use super::{Candidate, mitigation};
+use crate::diagnosis::CauseChain;
 use crate::diagnosis::cause::change::Blame;
 use crate::diagnosis::goal::Target;
 use crate::guidance::simulator::{Run, Sample};
-use crate::internal::CauseChain;
 
 /// The most cures that are combined for one target.
 const MAX_ROUNDS: usize = 4;

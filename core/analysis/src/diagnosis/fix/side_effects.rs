@@ -2,9 +2,10 @@
 
 use netsplit_base::summary::{Metric, Polarity};
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::impact::Victim;
-use netsplit_scenario::internal::sentence::{Names, Quantity, Sentence, sentence};
-use netsplit_scenario::internal::{Damage, Declaration};
+use netsplit_scenario::evaluation::harm_list::Victim;
+use netsplit_scenario::results::{Damage, Declaration};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Names, Quantity, Sentence};
 
 use super::cures::{part_noun, topic_noun};
 use crate::guidance::simulator::{Run, Sample};

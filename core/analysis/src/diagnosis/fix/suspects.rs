@@ -5,8 +5,8 @@
     expect(clippy::enum_glob_use, reason = "the rows of the table would not fit on their lines")
 )]
 
-use netsplit_scenario::internal::cause::Delay;
-use netsplit_scenario::internal::cause::Mechanism::{self, *};
+use netsplit_scenario::cause::Mechanism::*;
+use netsplit_scenario::cause::{Delay, Mechanism};
 
 use super::cures::Cure;
 use super::mechanisms::Untraced::{self, *};
@@ -64,7 +64,7 @@ const SUSPECTS: &[(&[&str], &[Untraced], &[Mechanism])] = &[
 
 #[cfg(test)]
 mod tests {
-    use netsplit_scenario::internal::{Declaration, ResultKind};
+    use netsplit_scenario::results::{Declaration, ResultKind};
 
     use super::super::cures::Class;
     use super::{SUSPECTS, cures_of_suspects};

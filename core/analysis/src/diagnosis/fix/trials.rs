@@ -4,9 +4,9 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Slo};
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::Family;
-use netsplit_scenario::node_kinds;
+use netsplit_scenario::cause::Family;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::{node_kinds, runner};
 use serde_json::Value;
 
 use super::Candidate;
@@ -19,7 +19,6 @@ use super::side_effects::{Objection, added_harm};
 use crate::diagnosis::check::Check;
 use crate::diagnosis::goal::{Goal, Target};
 use crate::diagnosis::reruns::Reruns;
-use crate::experiment;
 use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::with_settings;
 use crate::guidance::simulator::{Run, Sample};
@@ -110,7 +109,7 @@ impl<'a> Trials<'a> {
             let settings = incident.settings(*severity);
             !settings.is_empty()
                 && with_settings(&failing.document, &settings)
-                    .is_ok_and(|harder| experiment::plan(&harder).is_ok())
+                    .is_ok_and(|harder| runner::plan(&harder).is_ok())
         });
         let removals = incident.removals();
         let calm = (!removals.is_empty()).then(|| with_settings(&failing.document, &removals).ok());
@@ -275,7 +274,7 @@ impl<'a> Trials<'a> {
         let design = candidate.apply_to(&self.failing.document)?;
         let [_, lowered] = self.restraint.without_margins(candidate);
         let tight =
-            with_settings(&design, &lowered).ok().filter(|tight| experiment::plan(tight).is_ok());
+            with_settings(&design, &lowered).ok().filter(|tight| runner::plan(tight).is_ok());
         if count_missing_guarantees(&design)? > count_missing_guarantees(&self.failing.document)?
             || self.restraint.outlasts_caller(candidate)
             || candidate.may_refuse() && self.harms_healthy_run(tight.as_ref().unwrap_or(&design))

@@ -4,10 +4,12 @@ use netsplit_base::params::Field;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Slo;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
-use netsplit_scenario::internal::sentence::{Names, Piece, Sentence, sentence};
-use netsplit_scenario::internal::{input_text, standard_entry, standard_path, value_at};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism};
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::typed::input_text;
+use netsplit_scenario::scenario::{standard_entry, standard_path, value_at};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Names, Piece, Sentence};
 use serde::Serializer;
 
 use super::Candidate;

@@ -3,18 +3,18 @@
 //! Both runs draw the same random numbers, so any difference is due to the incidents. Counts cover the whole run. Ratios and percentiles
 //! cover only the incidents and their recovery, so that a longer run does not dilute them.
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::{Instant, SECOND, Span};
 use netsplit_engine::observer::quantiles;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
-use netsplit_scenario::internal::cause::Family;
-use netsplit_scenario::internal::impact::{Flow, HarmList, Suffering, Victim};
-use netsplit_scenario::internal::sentence::Sentence;
-use netsplit_scenario::internal::{Damage, Declaration};
+use netsplit_scenario::cause::Family;
+use netsplit_scenario::evaluation::harm_list::{Flow, HarmList, Victim, VictimHarm};
+use netsplit_scenario::results::{Damage, Declaration};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
 use super::Runner;
@@ -284,7 +284,7 @@ impl Pair<'_> {
     fn measure_harm(
         &self,
         victim: &Victim,
-        harm: &Suffering,
+        harm: &VictimHarm,
         flows: [&Flow; 2],
         periods: &Periods,
     ) -> Option<MeasuredHarm> {

@@ -2,11 +2,13 @@
 
 use netsplit_base::sort;
 use netsplit_base::unit::Unit;
-use netsplit_scenario::evaluation;
-use netsplit_scenario::internal::impact::{HarmList, Victim};
-use netsplit_scenario::internal::sentence::{Names, Piece, Quantity, Sentence, sentence};
-use netsplit_scenario::internal::{Damage, Declaration, bound_prefix, period};
+use netsplit_scenario::censoring::bound_prefix;
+use netsplit_scenario::evaluation::harm_list::{HarmList, Victim};
+use netsplit_scenario::results::{Damage, Declaration};
 use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::fault_clause::period;
+use netsplit_scenario::sentence::{Names, Piece, Quantity, Sentence};
+use netsplit_scenario::{evaluation, sentence};
 
 use super::impact::MeasuredHarm;
 use crate::diagnosis::trigger::suspects::{self, Suspect};

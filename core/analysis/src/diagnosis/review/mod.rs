@@ -6,12 +6,13 @@ mod seeds;
 
 use std::rc::Rc;
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::summary::Summary;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::simulation::Progress;
-use netsplit_scenario::internal::impact::HarmList;
-use netsplit_scenario::internal::{Caveats, custom_document};
+use netsplit_scenario::assumptions::custom_document;
+use netsplit_scenario::evaluation::harm_list::HarmList;
+use netsplit_scenario::evaluation::warnings::Caveats;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};

@@ -2,18 +2,20 @@
 //!
 //! A fault breaks a guarantee only if it meets the right instant, so a correctness SLO must pass on every seed. A small sample pools them.
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Slo;
-use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
-use netsplit_scenario::internal::{Caveats, is_accounting, pooled_warnings};
+use netsplit_scenario::cause::Harm;
+use netsplit_scenario::evaluation::accounting::is_accounting;
+use netsplit_scenario::evaluation::warnings::{Caveats, pooled_warnings};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::{Rerun, Review, Runner};
+use crate::diagnosis::MAX_SEEDS;
 use crate::diagnosis::check::{Check, metric_clause};
-use crate::internal::MAX_SEEDS;
 
 /// Adds the findings of up to [`MAX_SEEDS`] seeds in all. `samples` has the run's own sample of each SLO.
 pub(super) fn confirm(

@@ -3,9 +3,11 @@
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::sentence::{Names, Quantity, Sentence, sentence};
-use netsplit_scenario::internal::{FaultClause, PartSlider, fault_values, period};
+use netsplit_scenario::scenario::fault_clause::{FaultClause, period};
+use netsplit_scenario::scenario::part_slider::{PartSlider, fault_values};
 use netsplit_scenario::scenario::{Document, Open, Workload};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Names, Quantity, Sentence};
 use serde_json::Value;
 
 use crate::guidance::advisor::system::parameter_path;

@@ -22,14 +22,16 @@ pub(super) mod validate;
 
 use std::ops::{Range, RangeInclusive};
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::TrialId;
-pub use super::space::{Axis, Space};
+#[cfg(test)]
+use super::space::Axis;
+use super::space::Space;
 use candidate::{Candidate, compare_cost};
 pub use outcome::{Confirmation, DesignResult, Outcome, RunCounts, Status};
 pub use trial::{DesignTrial, Measurement};

@@ -1,6 +1,6 @@
 //! The result of an optimization.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;

@@ -1,7 +1,7 @@
 use super::*;
 
 fn optimizer() -> Optimizer {
-    let mut document = netsplit_model::presets::first().document();
+    let mut document = netsplit_labs::presets::first().document();
     document.set("duration", "5s".into()).unwrap();
     let objectives = serde_json::json!([{ "want": "availability >= 99%" }]);
     document.set("objectives", objectives).unwrap();
@@ -35,7 +35,7 @@ fn the_order_of_results_and_duplicates_do_not_matter() {
 #[test]
 fn a_design_cannot_win_by_removing_the_target_of_a_fault() {
     // This lab crashes app/2.
-    let document = netsplit_model::presets::first().document();
+    let document = netsplit_labs::presets::first().document();
     let space = Space::new(vec![Axis::parse("nodes.app.replicas=1,2").unwrap()]).unwrap();
     let mut optimizer = Optimizer::new(&document, space, Options::default()).unwrap();
     while let Some((number, trial)) = optimizer.next_trial() {

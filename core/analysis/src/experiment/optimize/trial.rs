@@ -3,8 +3,8 @@
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Slo};
-use netsplit_scenario::internal::backlog::Backlog;
-use netsplit_scenario::internal::{has_lower_bound, value_text};
+use netsplit_scenario::censoring::{has_lower_bound, value_text};
+use netsplit_scenario::evaluation::backlog::Backlog;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 

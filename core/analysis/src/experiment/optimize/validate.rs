@@ -1,6 +1,6 @@
 //! Validates the optimizer's input before the first run.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;

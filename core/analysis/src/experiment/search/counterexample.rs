@@ -4,13 +4,13 @@ use netsplit_base::params::{Issue, Issues};
 use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_engine::plan::Slo;
-use netsplit_model::link::Link;
-use netsplit_scenario::internal::PartSlider;
+use netsplit_labs::link::Link;
+use netsplit_scenario::scenario::part_slider::PartSlider;
 use netsplit_scenario::scenario::{Fault, Scenario};
 use serde::Serialize;
 
-use super::super::{catalogue, objective, summarise};
 use super::{document_faults, with_faults};
+use netsplit_scenario::runner::{catalogue, objective, summarise};
 
 /// A counterexample: a failing scenario, shrunk as far as the search could.
 #[derive(Clone, PartialEq, Debug)]

@@ -5,7 +5,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Slo;
-use netsplit_scenario::internal::{Declaration, Precondition};
+use netsplit_scenario::results::{Declaration, Precondition};
 use netsplit_scenario::runner::catalogue;
 use serde_json::Value;
 

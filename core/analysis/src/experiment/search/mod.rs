@@ -17,16 +17,17 @@ pub use space::MAX_FAULTS;
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::CheckOutcome;
-use netsplit_model::link::Link;
-use netsplit_scenario::internal::Precondition;
-use netsplit_scenario::internal::{PartSlider, fault_values};
+use netsplit_labs::link::Link;
+use netsplit_scenario::results::Precondition;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::part_slider::{PartSlider, fault_values};
 use serde_json::Value;
 
 use super::trial::{Experiment, Trial, TrialId, TrialResult};
 use super::violated::checks_to_evaluate;
-use super::{InconclusiveRuns, Probability, plan};
+use super::{InconclusiveRuns, Probability};
 use liveness::precondition_of;
+use netsplit_scenario::runner::plan;
 use reorder::ReorderBuffer;
 use shrink::{Case, SHRINK_STRATEGIES, ShrinkConstraints};
 use space::FaultSpace;

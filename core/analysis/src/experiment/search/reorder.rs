@@ -1,6 +1,6 @@
 //! Puts the results of parallel trials back in order.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use crate::experiment::{TrialId, TrialResult};
 

@@ -1,6 +1,6 @@
 //! Counts the runs of a search that found no violation.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::CheckOutcome;
 
 use crate::experiment::{Inconclusive, InconclusiveRuns, TrialResult};

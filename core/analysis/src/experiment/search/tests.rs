@@ -148,7 +148,7 @@ fn an_inapplicable_check_is_refused() {
 #[test]
 fn every_drawn_fault_is_allowed_and_ends_in_time_unless_permanent() {
     for lab in ["start", "raft-replication", "caching", "saga-orchestration"] {
-        let document = netsplit_model::presets::find(lab).unwrap().document();
+        let document = netsplit_labs::presets::find(lab).unwrap().document();
         let space =
             FaultSpace::new(&document, &document.scenario().unwrap(), &plan(&document).unwrap());
         let drawn_faults: Vec<_> = (0..40).flat_map(|run| space.draw_faults(run, 5)).collect();

@@ -16,7 +16,7 @@ use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::recording::{ClientRequest, Level, Recording, TraceEvent};
 use netsplit_engine::simulation::Simulation;
 use netsplit_engine::vocabulary::{MessageKind, Outcome};
-use netsplit_model::presets;
+use netsplit_labs::presets;
 use netsplit_scenario::scenario::Document;
 
 use super::*;
@@ -263,7 +263,7 @@ fn requests_held_by_a_pause_are_refused_after_a_crash() {
     }
 }
 
-fn metric_value(run: &super::Run, id: &str) -> f64 {
+fn metric_value(run: &netsplit_scenario::runner::Run, id: &str) -> f64 {
     let metric = run.summary.metric(id).and_then(|metric| metric.value);
     metric.unwrap_or_else(|| panic!("{id} was measured"))
 }

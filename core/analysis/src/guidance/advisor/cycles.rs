@@ -1,6 +1,6 @@
 //! Finds call cycles among services. Such cycles are valid when the calls use named endpoints.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_engine::plan::Shape;
 
 /// Returns the back edges of a depth-first search from the clients. Removing them makes the synchronous call graph acyclic.

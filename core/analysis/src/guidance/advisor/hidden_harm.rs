@@ -3,7 +3,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::plan::MixSettings;
-use netsplit_scenario::internal::backlog::async_routes;
+use netsplit_scenario::evaluation::backlog::async_routes;
 use netsplit_scenario::scenario::Document;
 
 use super::steps;

@@ -411,23 +411,3 @@ pub(crate) fn with_settings<'a>(
     crate::experiment::drop_unplannable_items(&mut changed);
     Ok(changed)
 }
-
-/// The maximum number of fixes to apply in sequence. Each fix may expose another mistake.
-const MAX_FIXES: usize = 200;
-
-/// Applies the advisor's fixes one at a time, up to 200.
-///
-/// Their effect is not simulated, so the result may perform worse. [`super::fix`] applies only fixes with no measured regression.
-///
-/// # Errors
-/// Every validation error in the scenario.
-pub fn apply_all_fixes(document: &Document) -> Result<Document, Issues> {
-    let mut fixed_document = document.clone();
-    for _ in 0..MAX_FIXES {
-        let Some(advice) = advise(&fixed_document)?.into_iter().next() else {
-            break;
-        };
-        fixed_document = advice.mend(&fixed_document)?;
-    }
-    Ok(fixed_document)
-}

@@ -2,9 +2,9 @@
 
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::plan::{Comparison, Load, Slo};
-use netsplit_scenario::internal::input_text;
 use netsplit_scenario::node_kinds;
 use netsplit_scenario::node_kinds::contract::{Guarantee, Weakness};
+use netsplit_scenario::scenario::typed::input_text;
 use serde_json::{Value, json};
 
 use super::system::{System, fault_on, parameter_path};

@@ -2,7 +2,7 @@
 //!
 //! `mistakes.json` has a sound design and, for each rule, changes that introduce the mistake and changes that must not trigger the rule.
 
-use netsplit_model::presets;
+use netsplit_labs::presets;
 use serde_json::{Map, Value, json};
 
 use super::*;
@@ -10,6 +10,21 @@ use crate::guidance::measure_fix;
 
 /// Seeds on which both designs run.
 const SEEDS: u32 = 5;
+
+/// The maximum number of fixes to apply in sequence. Each fix may expose another mistake.
+const MAX_FIXES: usize = 200;
+
+/// Applies the advisor's fixes one at a time, up to 200.
+fn apply_all_fixes(document: &Document) -> Result<Document, Issues> {
+    let mut fixed_document = document.clone();
+    for _ in 0..MAX_FIXES {
+        let Some(advice) = advise(&fixed_document)?.into_iter().next() else {
+            break;
+        };
+        fixed_document = advice.mend(&fixed_document)?;
+    }
+    Ok(fixed_document)
+}
 
 fn rule_test_cases() -> Value {
     serde_json::from_str(include_str!("mistakes.json")).unwrap()

@@ -8,15 +8,16 @@ use super::*;
 use crate::experiment;
 use crate::guidance::advisor;
 use crate::guidance::guide::{self, tests::all_answer_combinations};
+use netsplit_scenario::runner;
 
 /// The number of seeds on which each template must meet its SLOs.
 const SEEDS: u32 = 20;
 
 /// Objectives that a design misses on a seed.
 fn missed_slos(design: &Document, seed: u32) -> Vec<String> {
-    let plan = experiment::plan(design).unwrap_or_else(|issues| panic!("{issues}"));
+    let plan = runner::plan(design).unwrap_or_else(|issues| panic!("{issues}"));
     let plan = std::sync::Arc::new(plan);
-    let summary = experiment::summarise_plan(&plan, seed);
+    let summary = runner::summarise_plan(&plan, seed);
     let objectives = summary.objectives.into_iter();
     let unmet_slos = objectives.filter(|slo| slo.holds != CheckOutcome::Yes);
     unmet_slos.map(|slo| format!("{}: {}", slo.want, slo.says)).collect()
@@ -99,7 +100,7 @@ fn each_template_runs_long_enough_to_need_no_warning() {
     let guide = guide::guide();
     for template in &guide.paths {
         let design = design(&guide, &template.title, &template.answers).unwrap();
-        let notices = experiment::summarise(&design, 1).unwrap().notices;
+        let notices = runner::summarise(&design, 1).unwrap().notices;
         assert!(notices.is_empty(), "{}: {notices:?}", template.id);
     }
 }

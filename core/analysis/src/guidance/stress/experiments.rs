@@ -1,11 +1,11 @@
 //! The baseline of a stress test, and the faults that it injects.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::Issues;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::plan::{Load, Plan};
-use netsplit_scenario::internal::{PartSlider, fault_values};
+use netsplit_scenario::scenario::part_slider::{PartSlider, fault_values};
 use netsplit_scenario::scenario::{Document, FaultKind};
 use serde_json::{Value, json};
 

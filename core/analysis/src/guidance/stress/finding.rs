@@ -2,11 +2,12 @@
 
 use std::cmp::{Ordering, Reverse};
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::{RouteSummary, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{self, Slo};
-use netsplit_scenario::internal;
+use netsplit_scenario::censoring;
+use netsplit_scenario::evaluation::incident;
 use netsplit_scenario::scenario::Document;
 use serde::Serialize;
 
@@ -103,7 +104,7 @@ pub struct Finding {
 struct IncidentCost {
     slo: String,
     #[serde(flatten)]
-    cost: internal::Incident,
+    cost: incident::Incident,
 }
 
 impl IncidentCost {
@@ -120,7 +121,7 @@ impl IncidentCost {
                 let seconds = after.window.1 - after.window.0;
                 Some(Self {
                     slo: slo.clone(),
-                    cost: internal::Incident::new(ratios, seconds, is_lower_bound),
+                    cost: incident::Incident::new(ratios, seconds, is_lower_bound),
                 })
             }
             Slo::Metric { .. } | Slo::Verdict(_) => None,
@@ -163,7 +164,7 @@ impl Finding {
                 [("availability", Unit::Share, availability), ("p99", Unit::Seconds, p99)].map(
                     |(id, unit, values)| {
                         let bounds =
-                            [before, after].map(|run| internal::has_lower_bound(&run.metrics, id));
+                            [before, after].map(|run| censoring::has_lower_bound(&run.metrics, id));
                         let [old, new] = LowerBounds(bounds).print(unit, values);
                         format!("{new} (baseline: {old})")
                     },

@@ -1,6 +1,6 @@
 //! The goal of a fix for a stress test finding: the SLOs that it breaks, and any other harm against the baseline.
 
-use netsplit_scenario::internal::cause::Family;
+use netsplit_scenario::cause::Family;
 
 use super::Finding;
 use super::harm::{ComparisonMode, Degradation};

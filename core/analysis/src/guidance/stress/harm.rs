@@ -4,7 +4,7 @@ use netsplit_base::params::counted;
 use netsplit_base::summary::{CheckOutcome, RouteSummary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Plan, Slo};
-use netsplit_scenario::internal::cause::Family;
+use netsplit_scenario::cause::Family;
 use netsplit_scenario::scenario::Document;
 
 use crate::guidance::advisor::hidden_harm::retain_data_loss_routes;

@@ -26,6 +26,11 @@ pub struct Sampler {
 }
 
 impl Sampler {
+    /// True if all samples are equal.
+    pub fn is_constant(&self) -> bool {
+        self.constant.is_some()
+    }
+
     /// Converts a random draw to a duration, rounded to the nanosecond and capped at one hour.
     ///
     /// Uses inverse transform sampling on [`Draw::uniform`], so a larger uniform never gives a shorter duration. A mixture selects its component
@@ -84,7 +89,6 @@ impl Sampler {
     }
 
     /// Mean in seconds; `None` if it is infinite.
-    #[doc(hidden)]
     pub fn mean(&self) -> Option<f64> {
         let mut total = 0.0;
         for part in &self.components {

@@ -1,6 +1,6 @@
 //! Reduces operations to accesses: the values that they read and wrote, interned as integers per key.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::Issue;
 
 use super::Guarantee;

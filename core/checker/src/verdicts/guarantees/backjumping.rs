@@ -12,7 +12,7 @@
 //!
 //! Source: Dechter 1990, "Enhancement schemes for constraint processing: backjumping, learning, and cutset decomposition".
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 
 use super::graph::CausalGraph;
 

@@ -9,7 +9,7 @@
 //!
 //! Source: Bouajjani, Enea, Guerraoui and Hamza 2017, "On verifying causal consistency", section 3.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::graph::{CausalGraph, StepsExhausted, WriteOrderEdge};
 

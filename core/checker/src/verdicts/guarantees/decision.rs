@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, OnceCell};
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 
 use super::accesses::{Accesses, ReadSource};
 use super::backjumping::{self, SearchFailure};
@@ -16,7 +16,6 @@ pub(super) const STEPS_PER_OPERATION: u64 = 200;
 /// The result of checking one guarantee.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-#[doc(hidden)]
 pub enum Decision {
     /// No read violates the guarantee.
     Satisfied {

@@ -38,7 +38,6 @@ use crate::history::{History, WriteOrder};
 use accesses::{Accesses, ReadSource};
 use decision::{GuaranteeChecker, STEPS_PER_OPERATION};
 
-#[doc(hidden)]
 pub use decision::Decision;
 
 /// A consistency model or session guarantee for operations on keys.
@@ -157,7 +156,6 @@ pub(super) fn check_with_write_order(
 ///
 /// # Errors
 /// If the history has an operation that registers do not support, or a read returns a value that was written more than once.
-#[doc(hidden)]
 pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decision>, Issue> {
     let accesses =
         Accesses::new(history, &Options::default(), Guarantee::Causal, WriteOrder::RealTime)?;

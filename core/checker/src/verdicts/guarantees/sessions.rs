@@ -14,7 +14,7 @@
 //!
 //! Source: Terry, Demers, Petersen, Spreitzer, Theimer and Welch 1994, "Session guarantees for weakly consistent replicated data".
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::graph::{CausalGraph, StepsExhausted};
 use super::{Decision, Guarantee};

@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::graph::{Components, Graph};
 use super::{Dependency, Edge};

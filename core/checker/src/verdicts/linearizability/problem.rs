@@ -4,7 +4,7 @@
 //! operations with the same effect form a class, whose members differ only in invocation time. An order that uses any `n` members can use the earliest
 //! `n` instead, so the search tracks only a count per class.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 
 use super::Options;
 use super::model::{Effect, State, StateSpace};

@@ -14,7 +14,7 @@
 //! compare-and-sets that replaced the same value are a violation. Failed compare-and-sets are checked against only one order, which writes every value
 //! as early as possible. If that order does not explain them, the general search decides.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 
 use super::options::{FailedCas, Model, Nil, Options};

@@ -3,7 +3,7 @@
 //! A transaction with an unknown outcome counts as committed if one of its writes was read, and as aborted otherwise. Its own reads are unknown. This
 //! interpretation is the most lenient: if it violates a level, so does every other interpretation.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::Issue;
 use netsplit_base::summary::CheckOutcome;
 

@@ -1,6 +1,6 @@
 //! The anomalies found in a history of transactions: their names, and a bounded amount of evidence.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 
 use super::transactions::KeyInterner;

@@ -73,7 +73,7 @@ fn check_bounds(
     let mut acked_sums = DeltaSums::default();
     invoked_sums.add(initial);
     acked_sums.add(initial);
-    let mut in_flight_reads = netsplit_base::internal::SortedMap::new();
+    let mut in_flight_reads = netsplit_base::collections::SortedMap::new();
     let mut read_count = 0;
     let mut evidence = Vec::new();
     for (_, event) in events {

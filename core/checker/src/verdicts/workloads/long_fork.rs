@@ -7,7 +7,7 @@
 //!
 //! Reads alone prove a long fork, so a history may omit the writes. As in Jepsen, only reads of the same keys are compared.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::Issue;
 use netsplit_base::sort;
 

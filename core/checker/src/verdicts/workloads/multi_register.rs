@@ -9,7 +9,7 @@
 //!
 //! Sources: the model `multi-register` of Knossos; Lowe 2017, "Testing for linearizability", section 4 (just-in-time linearization).
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Issue, join_names};
 use netsplit_base::sort;
 

@@ -3,7 +3,7 @@
 //! `drain` dequeues all remaining elements. A history should end with it, since elements left in the queue count as lost. Duplicates are
 //! reported but allowed (at-least-once delivery), as in Jepsen's total-queue checker.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::Issue;
 
 use super::{

@@ -4,7 +4,7 @@
 //! As in Jepsen's `set-full`, an indeterminate add may or may not appear, and earlier reads may be stale. If adds are `[key element]`
 //! tuples, each key is a separate set, read with `[key nil]`.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::params::Issue;
 
 use super::{

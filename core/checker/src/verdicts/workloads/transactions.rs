@@ -1,6 +1,6 @@
 //! The micro-operations and keys of transactions, shared by all transactional workloads.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::Issue;
 
 use super::{

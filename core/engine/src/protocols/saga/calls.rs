@@ -1,6 +1,6 @@
 //! Saga steps that are ordinary calls, to a service or to a transaction of a database.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga::{CommandReply, IdempotencyKey};
 

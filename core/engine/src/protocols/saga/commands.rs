@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{DrawKey, Purpose, Sampler};
 use netsplit_base::time::Instant;
 
@@ -81,7 +81,7 @@ impl<K: Copy + Ord> PendingCommands<K> {
     }
 
     /// Records a timeout for every unanswered command whose key is in `keys`.
-    pub fn time_out(&mut self, keys: RangeInclusive<K>, run: &mut dyn Runtime) {
+    pub(crate) fn time_out(&mut self, keys: RangeInclusive<K>, run: &mut dyn Runtime) {
         while let Some((&key, _)) = self.0.range(keys.clone()).next() {
             self.end(key, Outcome::Timeout, run);
         }

@@ -1,6 +1,6 @@
 //! Timers identified by a key.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use crate::driver::TimerKey;
 

@@ -127,7 +127,6 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
     }
 
     /// See [`Driver::must_hand_over`].
-    #[doc(hidden)]
     pub fn must_hand_over(&self) -> Option<bool> {
         match &self.0 {
             Storage::Disk { .. } => None,
@@ -136,7 +135,6 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
     }
 
     /// Transfers the leadership of a replicated log before a planned shutdown.
-    #[doc(hidden)]
     pub fn hand_over(&mut self, run: &mut dyn Runtime) {
         if let Storage::Group(log) = &mut self.0 {
             log.replica.deregister(run);
@@ -248,8 +246,8 @@ impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
 }
 
 /// An index, by transaction, of the log records that earlier recoveries have read. It lets the next recovery skip finished transactions.
-#[doc(hidden)]
 pub struct Archive<P> {
+    /// The position up to which the log has been read.
     pub cursor: Cursor,
     /// The transactions that the last recovery found unfinished.
     pub unfinished: BTreeSet<u64>,

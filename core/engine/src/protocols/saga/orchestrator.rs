@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use std::collections::BTreeSet;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga::{

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::internal::collect_map;
+use netsplit_base::collections::collect_map;
 use netsplit_machines::transactions::saga::IdempotencyKey;
 
 use super::footprint::Footprint;

@@ -141,7 +141,6 @@ impl MachineSettings for OrchestratorSettings {
 
 impl ParticipantSettings {
     /// The initial state of the participant's bank accounts, as `(account index, opening balance)` pairs.
-    #[doc(hidden)]
     pub fn opened(&self) -> Vec<(u32, i64)> {
         let accounts = 0..self.accounts;
         accounts.map(|account| (account, self.balance.into())).collect()

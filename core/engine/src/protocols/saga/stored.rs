@@ -11,7 +11,7 @@
 
 use std::ops::Range;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Span;
 
 use crate::driver::{OutboundCall, Runtime, TimerKey};

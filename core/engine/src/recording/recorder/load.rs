@@ -8,7 +8,7 @@ use crate::recording::TraceEvent;
 impl Recorder {
     /// Records the new numbers of busy and queued requests of a process.
     #[inline]
-    pub fn load(&mut self, now: Instant, process: u32, busy: u32, queued: u32) {
+    pub(crate) fn load(&mut self, now: Instant, process: u32, busy: u32, queued: u32) {
         self.record_thread_load(now, process, busy, queued, busy);
     }
 

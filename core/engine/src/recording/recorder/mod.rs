@@ -15,8 +15,9 @@ use super::{
 };
 use crate::plan::{Plan, ResolvedTarget};
 use crate::vocabulary::{
-    BreakerState, Feedback, Observed, Outcome, ReportName, RequestKind, Status, Verb, written_by,
+    BreakerState, Feedback, Observed, Outcome, ReportName, RequestKind, Verb, written_by,
 };
+use netsplit_base::status::Status;
 
 /// Estimated trace entries per traced event: most events receive one message and send another.
 const ENTRIES_PER_EVENT: f64 = 2.5;
@@ -26,7 +27,7 @@ const MAX_PREALLOCATION: u64 = 32_000_000;
 
 /// Builds the [`Recording`] of a run in progress.
 #[derive(Clone, Debug)]
-pub struct Recorder {
+pub(crate) struct Recorder {
     pub(super) recording: Recording,
     pub(super) level: Level,
     /// The number of trace entries omitted because the level is [`Level::Totals`].
@@ -77,7 +78,7 @@ struct ProcessLoad {
 
 impl Recorder {
     /// Creates a recorder for a run of `plan`, at the given level of detail.
-    pub fn new(plan: &Plan, level: Level) -> Self {
+    pub(crate) fn new(plan: &Plan, level: Level) -> Self {
         let bin_count = plan.bins();
         let shape = &plan.shape;
         let expected_entries = match level {
@@ -123,12 +124,12 @@ impl Recorder {
     }
 
     /// True if every request is recorded, as verdicts (correctness checks) require.
-    pub fn keeps_all(&self) -> bool {
+    pub(crate) fn keeps_all(&self) -> bool {
         self.recording.sampled == 0
     }
 
     /// Records the arrival of a client request. Returns the request's id.
-    pub fn invoke(
+    pub(crate) fn invoke(
         &mut self,
         now: Instant,
         (client, user): (u16, u32),
@@ -184,7 +185,7 @@ impl Recorder {
 
     /// The request type of the client request with this id; type 0 if the request is untyped.
     #[inline]
-    pub fn kind_of(&self, request: u32) -> RequestKind {
+    pub(crate) fn kind_of(&self, request: u32) -> RequestKind {
         if let Some(sampled) = &self.sampled_requests {
             return sampled.kind_of(request);
         }
@@ -193,12 +194,12 @@ impl Recorder {
     }
 
     /// The value that a request writes; 0 for a read.
-    pub fn value_of(&self, request: u32) -> u32 {
+    pub(crate) fn value_of(&self, request: u32) -> u32 {
         self.request(request).map_or(0, |request| request.value)
     }
 
     /// Records the completion of a client request.
-    pub fn complete(&mut self, now: Instant, request: u32, outcome: Outcome, value: u32) {
+    pub(crate) fn complete(&mut self, now: Instant, request: u32, outcome: Outcome, value: u32) {
         let mark_completed = |operation: &mut ClientRequest| {
             operation.completed = now;
             operation.outcome = Some(outcome);
@@ -220,7 +221,7 @@ impl Recorder {
     }
 
     /// Records the start of a store call. Returns its index, or `None` in a sampled run.
-    pub fn call_store(&mut self, call: StoreCall) -> Option<u32> {
+    pub(crate) fn call_store(&mut self, call: StoreCall) -> Option<u32> {
         let call_index = self.recording.store_calls.len() as u32;
         self.keeps_all().then(|| {
             self.recording.store_calls.push(call);
@@ -229,7 +230,7 @@ impl Recorder {
     }
 
     /// The `(client node index, user index, arrival time)` of a client request; all zero if the recorder does not hold the request.
-    pub fn sender_of(&self, request: u32) -> (u16, u32, Instant) {
+    pub(crate) fn sender_of(&self, request: u32) -> (u16, u32, Instant) {
         self.request(request).map_or((0, 0, Instant::ZERO), |request| {
             (request.client, request.user, request.arrived)
         })
@@ -237,7 +238,7 @@ impl Recorder {
 
     /// Appends an event to the trace, if the recording level is [`Level::Full`].
     #[inline]
-    pub fn trace(&mut self, now: Instant, what: TraceEvent) {
+    pub(crate) fn trace(&mut self, now: Instant, what: TraceEvent) {
         match self.level {
             Level::Full => self.recording.entries.push(Entry { at: now, what }),
             Level::Totals => self.omitted_entries += 1,
@@ -246,22 +247,17 @@ impl Recorder {
     }
 
     /// Records a status change of a process.
-    pub fn status(&mut self, now: Instant, process: u32, status: Status) {
+    pub(crate) fn status(&mut self, now: Instant, process: u32, status: Status) {
         self.trace(now, TraceEvent::Status { process, status });
     }
 
     /// Records the resolved target of a fault that is starting.
-    pub fn resolve_target(&mut self, target: ResolvedTarget) {
+    pub(crate) fn resolve_target(&mut self, target: ResolvedTarget) {
         self.recording.resolved_targets.push(target);
     }
 
-    /// The dynamic fault targets resolved so far.
-    pub fn resolved_targets(&self) -> &[ResolvedTarget] {
-        &self.recording.resolved_targets
-    }
-
     /// Records a protocol event. At [`Level::Sample`], only deployment events are kept.
-    pub fn observe(&mut self, at: Instant, process: u32, what: Observed) {
+    pub(crate) fn observe(&mut self, at: Instant, process: u32, what: Observed) {
         // Cost and utilisation need the replica counts, even in a sampled run.
         if self.keeps_all() || matches!(what, Observed::Deployment(_)) {
             let observation = Observation { at, process, what };
@@ -270,13 +266,13 @@ impl Recorder {
     }
 
     /// Allocates the next sequence number for a circuit breaker event.
-    pub fn next_turn(&mut self) -> u32 {
+    pub(crate) fn next_turn(&mut self) -> u32 {
         self.breaker_sequence += 1;
         self.breaker_sequence
     }
 
     /// Records a circuit breaker's admission decision. Returns the index for [`Self::told`].
-    pub fn asked(&mut self, decision: BreakerAdmission) -> u32 {
+    pub(crate) fn asked(&mut self, decision: BreakerAdmission) -> u32 {
         let record_index = self.recording.guarded.len() as u32;
         let turn = self.next_turn();
         if !self.keeps_all() {
@@ -287,7 +283,7 @@ impl Recorder {
     }
 
     /// Records the result of a call that a circuit breaker admitted. `local` is the time on the caller's clock.
-    pub fn told(&mut self, record_index: u32, at: Instant, local: Instant, shows: Feedback) {
+    pub(crate) fn told(&mut self, record_index: u32, at: Instant, local: Instant, shows: Feedback) {
         let turn = self.next_turn();
         if let Some(breaker_call) = self.recording.guarded.get_mut(record_index as usize) {
             breaker_call.told = Some(BreakerResult { at, local, turn, shows });
@@ -295,12 +291,12 @@ impl Recorder {
     }
 
     /// Records a state change of a circuit breaker.
-    pub fn breaker(&mut self, now: Instant, process: u32, route: u16, state: BreakerState) {
+    pub(crate) fn breaker(&mut self, now: Instant, process: u32, route: u16, state: BreakerState) {
         self.trace(now, TraceEvent::Breaker { process, route, state });
     }
 
     /// Records a driver's state values, skipping those that have not changed.
-    pub fn report(&mut self, now: Instant, process: u32, parts: &[(ReportName, u64)]) {
+    pub(crate) fn report(&mut self, now: Instant, process: u32, parts: &[(ReportName, u64)]) {
         let min_interval = self.load_gap;
         for (name, value) in parts.iter().copied() {
             let last_report = &mut self.last_reports[process as usize][name as usize];
@@ -319,14 +315,14 @@ impl Recorder {
     }
 
     /// Counts a request that a process admitted.
-    pub fn entered(&mut self, process: u32) {
+    pub(crate) fn entered(&mut self, process: u32) {
         let node = self.node_by_process[process as usize];
         self.recording.nodes[node as usize].arrived += 1;
     }
 
     /// Counts the departure of a request that was admitted at `arrived`.
     #[inline(always)]
-    pub fn left(&mut self, now: Instant, process: u32, arrived: Instant) {
+    pub(crate) fn left(&mut self, now: Instant, process: u32, arrived: Instant) {
         let left_in_window = self.is_in_window(now);
         let arrived_in_window = self.is_in_window(arrived);
         let index = self.node_by_process[process as usize] as usize;
@@ -341,7 +337,7 @@ impl Recorder {
     }
 
     /// Accounts for a request that was admitted at `arrived` and is still in the process when the run ends.
-    pub fn still_inside(&mut self, end: Instant, process: u32, arrived: Instant) {
+    pub(crate) fn still_inside(&mut self, end: Instant, process: u32, arrived: Instant) {
         let arrived_in_window = self.is_in_window(arrived);
         let index = self.node_by_process[process as usize] as usize;
         self.recording.nodes[index].time_inside += u128::from((end - arrived).0);
@@ -358,19 +354,19 @@ impl Recorder {
     }
 
     /// Adds the service time `work` to the total of the process's node. If the caller has given up, it also counts as wasted work.
-    pub fn worked(&mut self, process: u32, work: Span, is_awaited: bool) {
+    pub(crate) fn worked(&mut self, process: u32, work: Span, is_awaited: bool) {
         let node = &mut self.recording.nodes[self.node_by_process[process as usize] as usize];
         node.worked += u128::from(work.0);
         node.wasted += if is_awaited { 0 } else { u128::from(work.0) };
     }
 
     /// True if the client request has completed, or if the recorder does not hold a request with this id.
-    pub fn has_ended(&self, request: u32) -> bool {
+    pub(crate) fn has_ended(&self, request: u32) -> bool {
         self.request(request).is_none_or(|request| request.outcome.is_some())
     }
 
     /// Counts the start of an attempt. `original` is true if it is neither a retry nor caused by one.
-    pub fn attempt(&mut self, now: Instant, route: u16, original: bool) {
+    pub(crate) fn attempt(&mut self, now: Instant, route: u16, original: bool) {
         let bin = self.bin_cursor.seek(now);
         let is_measured = self.is_in_window(now);
         let series = &mut self.recording.routes[route as usize];
@@ -383,7 +379,7 @@ impl Recorder {
     }
 
     /// Counts an attempt that client-side admission control, such as a circuit breaker, rejected before it was sent.
-    pub fn refused(&mut self, now: Instant, route: u16, original: bool) {
+    pub(crate) fn refused(&mut self, now: Instant, route: u16, original: bool) {
         let bin = self.bin_cursor.seek(now);
         let series = &mut self.recording.routes[route as usize];
         series.attempts[bin] += 1;
@@ -393,7 +389,7 @@ impl Recorder {
 
     /// Counts the outcome of an attempt.
     #[inline]
-    pub fn attempt_ended(&mut self, now: Instant, route: u16, outcome: Outcome) {
+    pub(crate) fn attempt_ended(&mut self, now: Instant, route: u16, outcome: Outcome) {
         let bin = self.bin_cursor.seek(now);
         let series = &mut self.recording.routes[route as usize];
         series.count_outcome(outcome);
@@ -403,7 +399,7 @@ impl Recorder {
 
     /// The estimated bytes recorded so far. Omitted trace entries count too, so that a run is truncated at the same event with or without
     /// its trace.
-    pub fn memory(&self) -> u64 {
+    pub(crate) fn memory(&self) -> u64 {
         let tracked_requests =
             self.sampled_requests.as_ref().map_or(0, |sampled| sampled.count() as u64);
         self.recording.memory()
@@ -412,7 +408,7 @@ impl Recorder {
     }
 
     /// Closes the time series at `end` and returns the finished recording.
-    pub fn close(
+    pub(crate) fn close(
         mut self,
         end: Instant,
         events: u64,

@@ -11,7 +11,6 @@ use crate::vocabulary::Outcome;
 impl Simulation {
     /// Adds (`listed` is false) or clears (`listed` is true) a reason to exclude a process from load balancing. The process stays
     /// excluded while any reason remains.
-    #[doc(hidden)]
     pub fn set_listed(&mut self, process: u32, reason: Unlisted, listed: bool) {
         let process_info = self.shape.processes[process as usize];
         self.listings.set_listed(process, process_info, reason, listed);

@@ -7,7 +7,7 @@
 //!            +- backoff <- budget? <- retry? <- failed <---+-> result: success, fallback or failure
 //! ```
 
-pub(crate) mod accesses;
+pub mod accesses;
 mod cancel;
 mod connect;
 mod deadline;

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::RandomKey;
 use netsplit_machines::transactions::two_phase;
 use slotmap::{SecondaryMap, SlotMap};

@@ -3,7 +3,7 @@
 //! All runnable threads advance at the same rate, so a single counter tracks the CPU time per thread. A thread finishes once the counter has grown by
 //! the thread's CPU demand. Each operation costs O(log n).
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 
 use crate::driver::TaskId;

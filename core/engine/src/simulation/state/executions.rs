@@ -1,6 +1,6 @@
 //! Tracks executed writes to detect duplicates. A write is identified by its lineage, a key that all its retries share.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::random::RandomKey;
 use netsplit_base::sort;
 

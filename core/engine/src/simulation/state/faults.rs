@@ -8,7 +8,7 @@ use crate::kernel::{ActiveEffects, Conditions, Effect, LinkCondition, ProcessCon
 use crate::plan::sliders::{independent_loss, slider_losses};
 use crate::plan::{Change, Outages, Plan, Release, ResolvedTarget, Settings, Shape};
 use crate::simulation::event::{Event, Outage};
-use crate::vocabulary::Status;
+use netsplit_base::status::Status;
 
 /// Targets of an active fault.
 #[derive(Clone, Debug)]

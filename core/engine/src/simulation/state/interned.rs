@@ -1,6 +1,6 @@
 //! Immutable message content that does not fit into a packet. The packet carries a handle.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 /// An interning table that gives each distinct value one handle. Values are never removed, so lost, late and duplicated messages need no bookkeeping.
 ///

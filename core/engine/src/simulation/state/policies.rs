@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{DrawKey, Purpose, Rng};
 use netsplit_base::time::Instant;
 use netsplit_machines::detection::HealthChecks;

@@ -1,6 +1,6 @@
 //! The state of a process: its driver, clock, timers and connections.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::{Instant, Span};
 
 use super::cpu::Cpu;

@@ -2,7 +2,7 @@
 
 use std::ops::{Index, IndexMut, Range};
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 
 use super::faults::Faults;

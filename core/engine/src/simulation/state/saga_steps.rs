@@ -17,7 +17,7 @@
 mod barrier;
 mod handlers;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::RandomKey;
 use netsplit_machines::transactions::saga::{Effect, IdempotencyKey};
 

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_machines::traffic::{Admission, Dequeued, PoolSettings, ThreadPool};
 use slotmap::SlotMap;

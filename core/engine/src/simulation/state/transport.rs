@@ -7,7 +7,7 @@ pub(crate) use ordered::ConnectionSharing;
 
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{Purpose, Rng};
 use netsplit_base::time::Instant;
 use slotmap::SlotMap;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::dependencies::CausalDependencies;
 use super::interned::Interner;

@@ -14,7 +14,7 @@ use crate::vocabulary::Outcome;
 
 impl Simulation {
     /// The CPU time that a process has used since the start of the run. For a process without `cpu` settings, this is its threads' total busy time.
-    pub fn cpu_time(&self, process: u32) -> Span {
+    pub(crate) fn cpu_time(&self, process: u32) -> Span {
         match &self.processes[process].cpu {
             Some(cpu) => cpu.used_time(self.now),
             None => self.recorder.busy_thread_time(self.now, process),

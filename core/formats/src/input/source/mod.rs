@@ -14,7 +14,7 @@ mod syntax;
 #[cfg(test)]
 mod tests;
 
-use netsplit_scenario::internal::standardized;
+use netsplit_scenario::scenario::standardized;
 use netsplit_scenario::scenario::{Document, read_json, strict_json};
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! Preserves the user's spelling of keys and values, which a [`Document`] normalizes.
 
-use netsplit_scenario::internal::{standard_entry, standardized};
 use netsplit_scenario::scenario::{Document, canonical_key, canonical_path};
+use netsplit_scenario::scenario::{standard_entry, standardized};
 use serde_json::{Map, Value};
 
 use super::align::{approx_equal, detect_renames, match_old_indices};

@@ -20,8 +20,7 @@ mod value;
 use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::yaml;
+use netsplit_formats::input::{InputError, yaml};
 
 use super::ImportOptions;
 use super::fields::{CallJson, Notes};

@@ -1,7 +1,7 @@
 //! Maps well-known Java exceptions to simulated failures.
 
 use netsplit_base::params::shorten;
-use netsplit_scenario::scenario::Failed;
+use netsplit_scenario::scenario::FailureCondition;
 
 use super::settings::InstanceSettings;
 use crate::config_import::fields::{CallJson, failures_of_status};
@@ -11,7 +11,7 @@ use crate::config_import::statuses;
 pub(super) fn set_retry_on(settings: &InstanceSettings<'_>, call: &mut CallJson) {
     let retried_failures = listed_failures(settings, "retryExceptions");
     let ignored_failures = listed_failures(settings, "ignoreExceptions").unwrap_or_default();
-    let mut retried_failures = retried_failures.unwrap_or_else(|| Failed::WORDS.to_vec());
+    let mut retried_failures = retried_failures.unwrap_or_else(|| FailureCondition::WORDS.to_vec());
     if retried_failures.is_empty() {
         let problem =
             "none of these exception classes matches a simulated failure, so retry.on is not set";
@@ -48,7 +48,7 @@ fn failures_of_exception(class: &str) -> Option<Vec<&'static str>> {
     };
     let transport_failures = vec!["refused", "timeout"];
     Some(match class {
-        "Throwable" | "Exception" | "RuntimeException" => Failed::WORDS.to_vec(),
+        "Throwable" | "Exception" | "RuntimeException" => FailureCondition::WORDS.to_vec(),
         "IOException"
         | "ResourceAccessException"
         | "WebClientRequestException"

@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 
 use netsplit_base::params::shorten;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::{InputError, ambiguous};
 
 use super::spring::{Document, Environment, normalize_name};
 use crate::config_import::fields::Notes;

@@ -6,7 +6,7 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 use serde_json::Value;
 
-use netsplit_formats::internal::yaml;
+use netsplit_formats::input::yaml;
 
 /// The longest property name, in bytes.
 const MAX_NAME_BYTES: usize = 300;

@@ -2,7 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::{change, detect, detect_and_import, document_with_call, first_call};
+use super::{detect, detect_and_import, document_with_call, first_call};
+use netsplit_scenario::editing::change;
 
 /// Checks the call after a merge, and returns the notes.
 #[track_caller]

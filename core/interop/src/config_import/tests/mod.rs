@@ -8,7 +8,7 @@ mod merge;
 mod nginx;
 mod notes;
 
-use netsplit_model::presets;
+use netsplit_labs::presets;
 use netsplit_scenario::editing::change;
 use netsplit_scenario::scenario::{Call, Document};
 use serde_json::{Value, json};
@@ -96,7 +96,7 @@ fn exports_import_without_notes() {
         json!({ "breaker": {}, "hedge": {}, "timeout": "1s", "deadline": "3s", "retry": { "attempts": 3, "tokens": {} } }),
         json!({ "limit": { "by": "token-bucket" }, "retry": { "attempts": 9, "idempotent_only": true, "budget": {} } }),
     ];
-    let labs = presets::all().iter().map(netsplit_model::presets::Preset::document);
+    let labs = presets::all().iter().map(netsplit_labs::presets::Preset::document);
     for document in labs.chain(calls.iter().map(document_with_call)) {
         for format in [Format::Envoy, Format::Istio, Format::Grpc] {
             let text = export(&document, format).unwrap().text;

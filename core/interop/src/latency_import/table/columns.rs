@@ -1,8 +1,7 @@
 //! Chooses the column that holds the latencies.
 
 use netsplit_base::params::shorten;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::{InputError, ambiguous};
 
 use crate::latency_import::names::{TokenizedName, unknown_unit};
 use crate::latency_import::request::{

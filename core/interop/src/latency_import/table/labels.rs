@@ -1,8 +1,7 @@
 //! Recognises a column of percentiles by its values, because its header may be in any language.
 
 use netsplit_base::params::shorten;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::{InputError, ambiguous};
 
 use super::columns::{Column, selectable_titles};
 use crate::latency_import::names::TokenizedName;

@@ -8,7 +8,7 @@ mod rows;
 mod tools;
 
 use netsplit_base::params::shorten;
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::ambiguous;
 
 use super::fit::{ExtractedLatencies, quoted_label};
 use super::request::{ImportRequest, find_by_name_or_number, not_found_error};

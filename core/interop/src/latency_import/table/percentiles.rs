@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::{counted, shorten};
 use netsplit_base::time::Span;
-use netsplit_formats::input::InputError;
-use netsplit_formats::internal::ambiguous;
+use netsplit_formats::input::{InputError, ambiguous};
 
 use super::columns::{choose_among, selectable_titles};
 use super::labels::{are_percentiles, may_hold_labels, parse_number};

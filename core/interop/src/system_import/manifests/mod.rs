@@ -36,7 +36,7 @@ mod subsets;
 mod system;
 #[cfg(test)]
 mod tests;
-pub(crate) mod top;
+pub mod top;
 mod traced_splits;
 mod unread;
 

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::{DeclaredSystem, compose, kubernetes};
 use crate::system_import::FileError;
 use crate::system_import::traces::read_error;
-use netsplit_formats::internal::yaml;
+use netsplit_formats::input::yaml;
 
 /// The number of leading bytes that are inspected to distinguish traces from manifests.
 const PEEK_BYTES: u64 = 65_536;

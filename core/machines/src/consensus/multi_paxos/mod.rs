@@ -41,7 +41,7 @@ mod tests;
 pub use durable::{Durable, Entry, Record, Slot};
 pub use message::{Accept, Effect, Effects, Input, MultiPaxosMessage, Parameters, Role, Timer};
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::machine::Output;
 
 use super::paxos::Ballot;

@@ -47,7 +47,6 @@ impl<C, S: StateMachine<C>> Checkpoint<C, S> {
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// Discards the changes that are not on disk, and returns an index up to which the log is unchanged. The next call must be [`Self::restart`].
-    #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C>]) -> Index {
         self.recovery_checkpoint.take_if(|checkpoint| records.len() < checkpoint.record_count);
         let checkpoint = self.recovery_checkpoint.get_or_insert_default();
@@ -66,7 +65,6 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     }
 
     /// Recovers from a disk that has only grown since the last restart, or is empty.
-    #[doc(hidden)]
     pub fn restart(&mut self, records: &[Record<C>], out: &mut Effects<C, S::Reply, R>) {
         self.crash(records);
         let mut checkpoint = self.recovery_checkpoint.take().unwrap_or_default();

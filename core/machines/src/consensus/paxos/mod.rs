@@ -37,7 +37,7 @@ pub use message::{
     DecreeNumber, Effect, Effects, Input, Parameters, PaxosMessage, Proposal, Record, Timer,
 };
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::{Sessions, StateMachine, quorum};
 use proposer::Proposer;

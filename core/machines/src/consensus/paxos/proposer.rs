@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
 

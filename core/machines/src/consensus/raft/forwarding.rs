@@ -1,6 +1,6 @@
 //! Followers that pass client requests on to their leader, instead of redirecting the client (dissertation, section 6.2).
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::machine::Output;
 use netsplit_base::time::{Instant, Span};
 

@@ -68,13 +68,10 @@ pub use snapshots::Snapshot;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
 
-use super::{ClientReply, Sessions, StateMachine};
+use super::{ClientReply, Payload, Sessions, StateMachine};
 use durable::DurabilityTracker;
 use leader::LeaderState;
 use lease::Lease;
-
-#[doc(hidden)]
-pub use super::Payload;
 
 /// Volatile state on all servers (figure 2), and the state of the current election.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

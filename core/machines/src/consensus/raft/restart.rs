@@ -31,7 +31,6 @@ impl<C, S: StateMachine<C>> Default for Checkpoint<C, S> {
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Discards the changes that are not on disk, and returns the last unchanged log index. The next call must be [`Self::restart`].
-    #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C, S>]) -> Index {
         self.recovery_checkpoint.take_if(|checkpoint| records.len() < checkpoint.record_count);
         let checkpoint = self.recovery_checkpoint.get_or_insert_default();
@@ -71,7 +70,6 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// Recovers from a disk that has only grown since the last restart, or is empty. The result replaces this replica.
-    #[doc(hidden)]
     #[must_use]
     pub fn restart(&mut self, records: &[Record<C, S>], out: &mut Effects<C, S, R>) -> Self {
         self.crash(records);

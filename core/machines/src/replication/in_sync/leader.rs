@@ -84,7 +84,6 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// True if `Acks::All` is set and the ISR is smaller than its minimum.
-    #[doc(hidden)]
     pub fn lacks_copies(&self) -> bool {
         let minimum = self.settings.minimum;
         self.settings.acknowledge == Acks::All && self.election.in_sync.count_ones() < minimum

@@ -100,7 +100,6 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// Starts a controlled shutdown. It is complete once the replica is no longer [in sync](Self::is_in_sync).
-    #[doc(hidden)]
     pub fn leave(&mut self, out: &mut Vec<Output<T, R>>) {
         if !std::mem::replace(&mut self.is_leaving, true) {
             self.report_to_controller(out);
@@ -108,7 +107,6 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// Tells the controller that this replica is up, or that it wants to leave.
-    #[doc(hidden)]
     pub fn report_to_controller(&self, out: &mut Vec<Output<T, R>>) {
         let message =
             if self.is_leaving { Message::Alter(LeaderAndIsr::default()) } else { Message::Pong };
@@ -117,7 +115,6 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// True if this replica is in the latest ISR that it knows.
-    #[doc(hidden)]
     pub fn is_in_sync(&self) -> bool {
         self.election.in_sync & 1 << self.id != 0
     }

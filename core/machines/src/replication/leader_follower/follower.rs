@@ -61,7 +61,6 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Recovers in place from a disk that has only grown, and reads only its new records. Returns the last unchanged index of the log.
-    #[doc(hidden)]
     pub fn restart(&mut self, records: &[Record]) -> u64 {
         let last_unchanged = self.log.recover(records);
         *self = Self::with_log(self.settings, self.id, std::mem::take(&mut self.log));

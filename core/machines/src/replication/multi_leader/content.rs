@@ -1,6 +1,6 @@
 //! Counters and sets, and how their concurrent updates merge.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::{VersionVector, Write};
 

@@ -46,7 +46,7 @@ mod versions;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::machine;
 use netsplit_base::time::{Instant, Span};
 

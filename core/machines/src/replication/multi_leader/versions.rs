@@ -1,6 +1,6 @@
 //! The versions of a key at one replica, and conflict resolution between them.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::content::Crdt;
 use super::{Conflicts, Data, Dot, VersionVector, Write};

@@ -9,7 +9,7 @@
 //!
 //! The coordinator's state is volatile. A crash loses the operations in flight, and their clients get no reply.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::random::{RandomKey, mix64};
 use netsplit_base::time::Instant;
 

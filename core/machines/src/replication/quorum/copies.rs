@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::Versioned;
 

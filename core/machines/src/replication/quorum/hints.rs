@@ -5,7 +5,7 @@
 //! spare <--- Written --- back: the hint is dropped, and two more are sent, until none is left
 //! ```
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::coordinator::MissedWrite;
 use super::copies::VersionStore;

@@ -10,7 +10,7 @@
 //! A node's hash covers all versions below it, so subtrees with equal hashes are skipped. Source: Merkle 1987, "A digital signature based
 //! on a conventional encryption function".
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::random::mix64;
 
 use super::Version;

@@ -3,7 +3,7 @@
 //! A process is unreachable once it has missed a request and sent nothing for `patience`. Unreachable replicas still receive requests, so
 //! their first response clears the mark.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 
 use super::{QuorumSettings, Ring};

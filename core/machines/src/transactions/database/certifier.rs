@@ -10,7 +10,7 @@
 //!
 //! Source: Cahill, Röhm and Fekete 2008, "Serializable isolation for snapshot databases", section 3.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 /// A sentinel for `Access::last_concurrent` that makes the access concurrent with every transaction, until [`Certifier::record_decided`] is called.
 pub(super) const PENDING: u32 = u32::MAX;

@@ -29,7 +29,7 @@ pub use execution::{Execution, Formula, Statement};
 pub use expression::Expression;
 pub use versions::Version;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::locks::{LockMode, LockResult, Locks};
 use certifier::{Certifier, CommitCandidate, PENDING};
@@ -283,13 +283,11 @@ impl Database {
     }
 
     /// Loads an item from storage as its version 0, unless it was loaded or written before.
-    #[doc(hidden)]
     pub fn load(&mut self, item: u32, value: i64) {
         self.versions.set_initial_value(item, value);
     }
 
     /// Makes the unfinished commits visible. They keep their locks.
-    #[doc(hidden)]
     pub fn expose_commits(&mut self) {
         self.visible_commit = self.commit_count;
     }

@@ -1,6 +1,6 @@
 //! Multi-version storage (MVCC) for snapshot reads.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 /// One version of an item (one column of one row): its value, and the commit that wrote it.
 ///

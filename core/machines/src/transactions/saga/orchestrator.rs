@@ -1,6 +1,6 @@
 //! The saga orchestrator and its log.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::machine;
 
 use super::undo::StepState;

@@ -1,6 +1,6 @@
 //! A saga participant that holds accounts.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::machine;
 
 use super::{CommandReply, IdempotencyKey, SagaCommand, Step};

@@ -1,6 +1,6 @@
 //! The 2PC and 3PC coordinator.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::machine;
 
 use super::transaction::{Phase, Transaction};

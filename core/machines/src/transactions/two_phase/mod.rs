@@ -75,7 +75,6 @@ impl Default for Timeouts {
 
 impl Timeouts {
     /// The timeout range of an attempt: exponential backoff with up to 50% jitter.
-    #[doc(hidden)]
     pub fn wait(self, attempt: u32) -> (Span, Span) {
         let doublings = attempt.saturating_sub(1).min(32);
         let min = (self.timeout * (1 << doublings)).min(self.longest);

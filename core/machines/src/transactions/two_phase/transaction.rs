@@ -1,6 +1,6 @@
 //! The coordinator's state for one transaction.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::machine;
 
 use super::coordinator::{CoordinatorOutput, CoordinatorRecord};

@@ -3,7 +3,7 @@
 use netsplit_base::params::counted;
 use netsplit_base::sort;
 use netsplit_base::topology::{NodeShape, Topology};
-use netsplit_scenario::internal::{Phrase, region_title};
+use netsplit_scenario::scenario::phrase::{Phrase, region_title};
 
 use super::bands::{Latency, distinct, region};
 use super::blueprint::{Blueprint, LabelledPart};

@@ -1,6 +1,6 @@
 //! The column, band and order of every node. They depend on the topology alone, so no fault, load or choice of figure changes them.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
 

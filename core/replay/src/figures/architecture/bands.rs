@@ -3,11 +3,10 @@
 //! Each of these zones lies in a band that runs along the flow. A zone that has its columns to itself spans all bands, and one that
 //! starts with the clients shares the band of one that starts after its end.
 
-use netsplit_base::internal::is_constant;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::Topology;
-use netsplit_engine::internal::settings_at;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::plan::{Distance, Plan};
 use serde::{Deserialize, Serialize};
 
@@ -149,7 +148,7 @@ impl Latency {
 }
 
 /// The latencies between regions, such as `eu ↔ us 40 ms`, or else between zones.
-pub fn latencies(plan: &Plan, at: Instant) -> Vec<String> {
+pub(crate) fn latencies(plan: &Plan, at: Instant) -> Vec<String> {
     mean_latencies(plan, at).iter().take(MAX_ZONES).map(Latency::text).collect()
 }
 
@@ -160,7 +159,7 @@ pub(in crate::figures) fn mean_latencies(plan: &Plan, at: Instant) -> Vec<Latenc
         Some((
             distance,
             (profile.latency.mean()? * 1e4).round() as u64,
-            is_constant(&profile.latency),
+            profile.latency.is_constant(),
         ))
     });
     let mut routes: Vec<_> = tenths.filter(|(distance, ..)| **distance != Distance::Zone).collect();

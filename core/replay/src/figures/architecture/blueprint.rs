@@ -1,13 +1,13 @@
 //! What the architecture diagram says about a design: the roles of its nodes and the policies of its calls. It needs no run.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::{
-    CallPurpose, Phrase, Role, StepRole, call_purposes, policy_phrases,
-};
+use netsplit_scenario::node_kinds::call_purpose::{CallPurpose, call_purposes};
 use netsplit_scenario::node_kinds::{self, contract::NodeContext};
+use netsplit_scenario::scenario::phrase::{Phrase, Role, StepRole};
+use netsplit_scenario::scenario::policy_phrases;
 use netsplit_scenario::scenario::{Balance, Document, Scenario};
 use serde::{Deserialize, Serialize};
 

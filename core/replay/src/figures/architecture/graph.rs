@@ -1,6 +1,6 @@
 //! The cards and wires of the nodes that a figure shows. They are the same at every instant.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::topology::{RouteShape, Topology};
 
 use super::arrangement::Arrangement;

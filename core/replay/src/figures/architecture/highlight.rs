@@ -4,7 +4,7 @@ use netsplit_base::sort;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_scenario::internal::cause::{Cause, Harm};
+use netsplit_scenario::cause::{Cause, Harm};
 use serde::{Deserialize, Serialize};
 
 use super::graph::Graph;

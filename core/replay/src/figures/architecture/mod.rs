@@ -20,19 +20,19 @@
 pub(super) mod annotate;
 mod arrangement;
 mod bands;
-pub(crate) mod blueprint;
+pub mod blueprint;
 pub(super) mod conditions;
 mod detail;
 pub(super) mod graph;
-pub(crate) mod highlight;
+pub mod highlight;
 mod order;
 pub(super) mod partition;
 pub(super) mod path;
 mod rank;
 mod rearrange;
 pub(super) mod replicas;
-pub(crate) mod snapshot;
+pub mod snapshot;
 mod spans;
 
-pub use bands::latencies;
+pub(crate) use bands::latencies;
 pub(super) use bands::{mean_latencies, region};

@@ -3,8 +3,8 @@
 use netsplit_base::frame::{Frame, Impairment, InFlightMessage, Kind, RouteFrame};
 use netsplit_base::panel::{Badge, Mark, Tone};
 use netsplit_base::sort;
+use netsplit_base::status::Status;
 use netsplit_base::topology::Topology;
-use netsplit_engine::vocabulary::Status;
 
 use super::annotate::{Annotator, ReplicaState};
 use super::blueprint::Blueprint;

@@ -1,7 +1,7 @@
 //! Identifies a cause across runs, so that a callout can be matched with the statement beside it.
 
 use netsplit_engine::plan::{Plan, Shape};
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism};
 use serde::{Deserialize, Serialize};
 
 use crate::figures::drawing::{Drawing, Label};

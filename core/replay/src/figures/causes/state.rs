@@ -1,8 +1,9 @@
 //! Checks a cause against the state of processes, links and policies at the cursor.
 
-use netsplit_engine::internal::settings_at;
-use netsplit_engine::vocabulary::{BreakerState, Outcome, Status};
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Place};
+use netsplit_base::status::Status;
+use netsplit_engine::plan::timetable::settings_at;
+use netsplit_engine::vocabulary::{BreakerState, Outcome};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place};
 
 use crate::figures::cursor::Cursor;
 

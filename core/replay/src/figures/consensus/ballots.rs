@@ -18,7 +18,7 @@ use crate::figures::history::{History, ProcessState};
 use crate::figures::traffic::Traffic;
 use crate::figures::{Body, Source};
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::Decrees;
+use netsplit_scenario::stores::paxos::observer::decrees::Decrees;
 
 /// The number of ballots on the timeline.
 const TIMELINE_BALLOTS: usize = 4;

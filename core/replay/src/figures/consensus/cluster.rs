@@ -2,7 +2,7 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_engine::vocabulary::{MessageKind, ReplicaRole};
-use netsplit_scenario::internal::cause::{Delay, Mechanism};
+use netsplit_scenario::cause::{Delay, Mechanism};
 
 use super::elections::Election;
 use super::leaders::{HIGHLIGHT_DURATION, StoreView};

@@ -23,8 +23,9 @@ use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::Drawing;
 use crate::figures::episode::Episode;
 use crate::figures::{Body, Source};
-use netsplit_scenario::internal::ReplicaGroup;
-use netsplit_scenario::internal::cause::{Vacancy, VacantPeriod, vacancies, words};
+use netsplit_scenario::cause::{Vacancy, words};
+use netsplit_scenario::stores::leadership::logs::Group as ReplicaGroup;
+use netsplit_scenario::stores::leadership::vacancies::{VacantPeriod, vacancies};
 
 /// An election, an overwritten entry or an installed snapshot stays the main subject for this long.
 pub(super) const HIGHLIGHT_DURATION: Span = Span::from_millis(300);

@@ -14,13 +14,14 @@ mod stale_reads;
 use std::ops::Range;
 
 use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::message_name;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::message_names::message_name;
 use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{MessageKind, Status};
+use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::consensus::{multi_paxos, paxos};
 use serde::{Deserialize, Serialize};
 

@@ -2,11 +2,11 @@
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DecreeChange, MessageKind};
-use netsplit_scenario::internal::cause::{Delay, Mechanism, words};
+use netsplit_engine::write_values::writer_of;
+use netsplit_scenario::cause::{Delay, Mechanism, words};
 
 use super::ballots::{BallotEvent, BallotHistory, Slot};
 use super::message_label;

@@ -3,8 +3,8 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::params::{capitalize, counted};
 use netsplit_engine::observer::RunSnapshot;
-use netsplit_scenario::internal::cause::Cause;
-use netsplit_scenario::internal::log_history::{Assignment, SubscriptionHistory};
+use netsplit_scenario::cause::Cause;
+use netsplit_scenario::node_kinds::log_history::{Assignment, SubscriptionHistory};
 
 use super::{LogSource, Partition, Subscription, describe_subscription};
 use crate::figures::cursor::Cursor;

@@ -9,7 +9,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_scenario::internal::cause::Cause;
+use netsplit_scenario::cause::Cause;
 
 use super::drawing::Drawing;
 use super::system::SystemSource;
@@ -17,10 +17,10 @@ use super::{Body, FigureFamily, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::Episode;
 use netsplit_base::params::counted;
-use netsplit_scenario::internal::log_history::{
+use netsplit_scenario::node_kinds::log_history::{
     Assignment, LogHistory, PartitionHistory, SubscriptionHistory,
 };
-use netsplit_scenario::internal::{index_broker, index_event_store};
+use netsplit_scenario::node_kinds::{index_broker, index_event_store};
 use status::Health;
 
 pub(super) const FAMILY: FigureFamily = FigureFamily { id_prefix: "log", subjects, build_source };
@@ -112,7 +112,7 @@ pub struct Consumer {
 
 impl Log {
     /// The `count` subscriptions with the most severe status, in their original order.
-    pub fn most_serious(&self, count: usize) -> Vec<&Subscription> {
+    pub(crate) fn most_serious(&self, count: usize) -> Vec<&Subscription> {
         let ranks = self.subscriptions.iter().map(Subscription::severity);
         let top_indices = highest_ranked(ranks.collect(), count).into_iter();
         top_indices.map(|index| &self.subscriptions[index]).collect()

@@ -4,14 +4,14 @@ use netsplit_base::panel::Tone;
 use netsplit_base::params::counted;
 use netsplit_base::time::Span;
 use netsplit_engine::observer::RunSnapshot;
-use netsplit_scenario::internal::sentence::Names;
+use netsplit_scenario::sentence::Names;
 
 use super::{Consumer, Partition, SIGNIFICANT_LAG};
 use crate::figures::causes::effect_with_cause;
 use crate::figures::cursor::Cursor;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, words};
-use netsplit_scenario::internal::log_history::{Assignment, LogHistory, SubscriptionHistory};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, words};
+use netsplit_scenario::node_kinds::log_history::{Assignment, LogHistory, SubscriptionHistory};
 
 /// The number of deliveries at which an event counts as blocking its partition.
 const BLOCKING_ATTEMPTS: u32 = 3;

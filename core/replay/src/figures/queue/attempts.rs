@@ -4,12 +4,13 @@
 
 use std::collections::VecDeque;
 
+use netsplit_base::status::Status;
 use netsplit_base::time::{Instant, Span};
-pub(in crate::figures) use netsplit_engine::internal::settings_at;
-use netsplit_engine::internal::{FailureSource, traced_failures};
+pub(in crate::figures) use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::plan::{Plan, Settings};
+use netsplit_engine::recording::failures::{FailureSource, traced_failures};
 use netsplit_engine::recording::{Entry, Recording, TraceEvent};
-use netsplit_engine::vocabulary::{MessageKind, Outcome, Status};
+use netsplit_engine::vocabulary::{MessageKind, Outcome};
 use netsplit_machines::traffic::{QueueDiscipline, STANDING};
 
 use super::latest::{Key, Latest};

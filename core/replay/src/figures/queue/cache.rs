@@ -13,7 +13,7 @@ use netsplit_engine::vocabulary::{MessageKind, Observed, ReportName};
 use super::attempts::Attempts;
 use super::latest::Latest;
 use super::{Gate, GateState};
-use netsplit_scenario::internal::cache_of;
+use netsplit_scenario::node_kinds::cache_of;
 
 /// The number of keys that are shown.
 const MAX_SHOWN_KEYS: usize = 6;

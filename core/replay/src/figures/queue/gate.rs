@@ -1,19 +1,20 @@
 //! The state of rate limiters, bulkheads and connection pools.
 
 use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::{FailureSource, traced_failures};
 use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::plan::{RouteSettings, Settings};
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{BreakerState, Observed, Outcome, ReportName, Status};
+use netsplit_engine::recording::failures::{FailureSource, traced_failures};
+use netsplit_engine::vocabulary::{BreakerState, Observed, Outcome, ReportName};
 use netsplit_machines::resilience::{BreakerSettings, RateSettings, WindowAlgorithm};
 
 use super::attempts::Attempts;
 use super::source::recent_rate;
 use super::{Gate, GateState, text};
-use netsplit_scenario::internal::limit_of;
-use netsplit_scenario::internal::{ResolvedBulkhead, ResolvedLimit, ResolvedPool};
+use netsplit_scenario::node_kinds::limit_of;
+use netsplit_scenario::policies::resolved::{ResolvedBulkhead, ResolvedLimit, ResolvedPool};
 
 /// The changes of all circuit breakers: instant, process, route and new state.
 #[derive(Debug)]

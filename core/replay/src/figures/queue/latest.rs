@@ -31,6 +31,7 @@ impl Latest {
         Self(vec![vacant; (keys + keys / 2 + 1).next_power_of_two()])
     }
 
+    /// The latest index that was stored for `key`.
     #[inline]
     pub fn get(&self, key: Key) -> Option<usize> {
         let index = self.0[self.position(key)].index;

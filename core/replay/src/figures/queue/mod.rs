@@ -12,8 +12,7 @@ pub(super) mod attempts;
 pub(super) mod breaker;
 pub(super) mod cache;
 pub(super) mod gate;
-#[doc(hidden)]
-pub(crate) mod latest;
+pub mod latest;
 pub(super) mod source;
 mod text;
 mod traffic;

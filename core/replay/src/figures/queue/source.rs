@@ -5,22 +5,23 @@ use crate::figures::episode::Episode;
 use crate::replay::spares::is_unstarted;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
+use netsplit_base::status::Status;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::plan::{Op, Plan, Settings};
 use netsplit_engine::recording::{Recording, RouteSeries};
-use netsplit_engine::vocabulary::Status;
 use netsplit_machines::traffic::QueueDiscipline;
 
 use super::super::{Body, Source, Subject};
-use super::attempts::{Attempts, settings_at};
+use super::attempts::Attempts;
 use super::gate;
 use super::traffic::RouteTraffic;
 use super::{DEPENDENCIES, Message, Queue, Replica, Stage, text};
 use crate::figures::drawing::Drawing;
 use crate::figures::system::SystemSource;
-use netsplit_scenario::internal::NOT_STARTED;
+use netsplit_engine::plan::timetable::settings_at;
+use netsplit_scenario::planner::fault_label::NOT_STARTED;
 
 /// The maximum number of replicas whose requests are shown one by one.
 const MAX_DETAILED_REPLICAS: u32 = 8;

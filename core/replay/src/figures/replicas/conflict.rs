@@ -1,10 +1,10 @@
 //! Draws two writes of a multi-leader store that are concurrent, or whose order clock skew may reverse, and the result of their merge.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::MessageKind;
+use netsplit_engine::write_values::writer_of;
 use netsplit_machines::replication::multi_leader::{Conflicts, Data, Update};
 
 use super::multi_leader::{KeyState, MultiLeaderSource, Write, item_name};

@@ -1,13 +1,14 @@
 //! Leader-follower stores: each replica's log against the leader's, and the entries that a failover drops.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{Observed, ReplicaRole, Status};
+use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 use netsplit_machines::replication::leader_follower::{AckMode, LeaderFollowerSettings};
 
 use super::operations::{Read, VersionNumbers};
@@ -21,7 +22,7 @@ use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Content, Drawing, Label, Row, Style, Token};
 use crate::figures::episode::Episode;
 use crate::figures::system::SystemSource;
-use netsplit_scenario::internal::cause::{Cause, Harm};
+use netsplit_scenario::cause::{Cause, Harm};
 
 /// The log entries that are drawn, and how many of them a failover may have dropped.
 const VISIBLE_ENTRIES: u32 = 8;

@@ -12,16 +12,17 @@ mod sequence;
 mod timestamps;
 
 use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
-use netsplit_engine::vocabulary::{MessageKind, Status};
+use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::leader_follower::LeaderFollowerSettings;
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 use netsplit_machines::replication::quorum::QuorumSettings;
-use netsplit_scenario::internal::MESSAGE_LOSS;
+use netsplit_scenario::scenario::fault_sentence::MESSAGE_LOSS;
 
 use super::axis::Axis;
 use super::consensus::{partitioned_pairs, time_fraction};
@@ -108,7 +109,7 @@ pub struct Log {
 
 /// The settings of a node at an instant, if they are of this type.
 pub(super) fn settings_at<M: MachineSettings>(plan: &Plan, node: u32, at: Instant) -> Option<&M> {
-    super::queue::attempts::settings_at(plan, at).nodes[node as usize].machine_as()
+    netsplit_engine::plan::timetable::settings_at(plan, at).nodes[node as usize].machine_as()
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {

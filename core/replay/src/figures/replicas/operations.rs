@@ -6,7 +6,7 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, StoreCall, TraceEvent};
 use netsplit_engine::vocabulary::{MessageKind, Outcome, Verb};
-use netsplit_scenario::internal::cause::stale_reads;
+use netsplit_scenario::evaluation::stores::stale_causes::stale_reads;
 
 use super::StoreReplicas;
 

@@ -3,7 +3,7 @@
 //! Messages between replicas carry no request id, so quorums are reconstructed from message times. A read is shown only if
 //! its reconstructed quorum explains the recorded result.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
@@ -27,7 +27,7 @@ use crate::figures::episode::Episode;
 use crate::figures::example::Partner;
 use crate::figures::history::{History, ProcessState};
 use crate::figures::traffic::{Traffic, Transit};
-use netsplit_scenario::internal::stored_version;
+use netsplit_scenario::stores::quorum::observer::under_replicated::stored_version;
 
 /// A version that a replica stored. The field order sorts by key, replica and time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -14,7 +14,7 @@ use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Bar, Drawing, Label, LaneSet, Style};
 use crate::figures::example::Partner;
 use crate::figures::traffic::Transit;
-use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::cause::Harm;
 
 /// The number of operations around an instant that are examined.
 const MAX_EXAMINED: usize = 64;

@@ -1,6 +1,6 @@
 //! Derives the timestamps that last-write-wins compares, which the recording lacks, from the clocks of the replicas.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::kernel::Effect;

@@ -7,13 +7,14 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::TaskId;
 use netsplit_engine::packet::CallId;
 use netsplit_engine::payload::Payload;
 use netsplit_engine::plan::{Plan, Shape};
 use netsplit_engine::recording::{Annotation, Recording, Step, StepEvent, TraceEvent};
-use netsplit_engine::vocabulary::{Outcome, Status};
+use netsplit_engine::vocabulary::Outcome;
 
 use super::LatencyCategory;
 
@@ -22,7 +23,9 @@ use super::LatencyCategory;
 pub struct CallTree {
     /// The id of the client request.
     pub request: u32,
+    /// The calls, starting with the root.
     pub calls: Vec<Call>,
+    /// The tasks that served the calls' attempts.
     pub tasks: Vec<Task>,
     call_indices: BTreeMap<CallId, usize>,
     tasks_at: BTreeMap<TaskId, usize>,
@@ -31,14 +34,17 @@ pub struct CallTree {
 /// One remote call in a request's call tree, including all of its attempts and the waits between them.
 #[derive(Clone, Debug)]
 pub struct Call {
+    /// The index of the call's route.
     pub route: u16,
     /// True if a handler of the request waited for this call; false for a background call.
     pub is_awaited: bool,
     /// The process that made the call.
     caller: Option<u32>,
+    /// The start time.
     pub from: Instant,
     /// The end time; [`Instant::NEVER`] if the call did not end.
     pub to: Instant,
+    /// The attempts, in order.
     pub attempts: Vec<Attempt>,
     /// The waits between attempts, in order.
     pub waits: Vec<Wait>,
@@ -49,20 +55,26 @@ pub struct Call {
 /// A period in which a call had no attempt in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Wait {
+    /// The start time.
     pub from: Instant,
+    /// The end time.
     pub to: Instant,
+    /// The reason for the wait.
     pub spent: LatencyCategory,
 }
 
 /// One attempt of a remote call: the initial request, a retry or a hedge.
 #[derive(Clone, Copy, Debug)]
 pub struct Attempt {
+    /// The attempt's number within its call.
     pub number: u16,
     /// The index of the target process; `None` if admission control, such as a circuit breaker, rejected the attempt.
     pub to: Option<u32>,
+    /// The start time.
     pub sent: Instant,
     /// The end time; [`Instant::NEVER`] if the attempt did not end.
     pub over: Instant,
+    /// The outcome; `None` if the attempt did not end.
     pub outcome: Option<Outcome>,
     /// Index of the task that served the attempt.
     pub task: Option<usize>,
@@ -71,14 +83,17 @@ pub struct Attempt {
 /// The callee's handling of an attempt.
 #[derive(Clone, Debug)]
 pub struct Task {
+    /// The index of the process that ran the task.
     pub process: u32,
     /// The calling process, or `None` for a client.
     pub(super) caller: Option<u32>,
+    /// When the request arrived.
     pub entered: Instant,
     /// When the task got a thread; [`Instant::NEVER`] if it never did.
     pub begun: Instant,
     /// When the task responded; [`Instant::NEVER`] if it never did.
     pub left: Instant,
+    /// The start and end of each period of work.
     pub works: Vec<(Instant, Instant)>,
     /// Indices of the calls that the task waited for.
     pub calls: Vec<usize>,
@@ -300,6 +315,7 @@ impl Call {
             .max_by_key(|attempt| attempt.over)
     }
 
+    /// True if the call has ended without a successful attempt.
     pub fn has_failed(&self) -> bool {
         let is_failure = |attempt: &Attempt| attempt.outcome.is_some_and(Outcome::is_failure);
         self.to != Instant::NEVER && self.decisive().is_none_or(is_failure)
@@ -395,8 +411,11 @@ impl Task {
 /// An interval in which a process was down or paused.
 #[derive(Clone, Copy, Debug)]
 pub struct Outage {
+    /// The start time.
     pub from: Instant,
+    /// The end time.
     pub to: Instant,
+    /// The process's status during the outage.
     pub status: Status,
 }
 

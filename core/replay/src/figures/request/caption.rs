@@ -2,18 +2,17 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::settings_at;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::RaceKind;
-use netsplit_scenario::internal::cause::words::callouts::title;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, words};
-use netsplit_scenario::internal::sentence::Names;
+use netsplit_scenario::cause::words::callouts::title;
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place, words};
+use netsplit_scenario::node_kinds::RaceKind;
+use netsplit_scenario::sentence::Names;
 
 use super::call_tree::{Attempt, Call, Task};
 use super::examples::{Example, Finding, Selection};
 use super::lanes::join_non_empty;
-use super::latency_category::Place;
 use super::notes::NoteKind;
 use super::row::RowEnding;
 use super::traced::TracedRequest;

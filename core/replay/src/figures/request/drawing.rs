@@ -1,9 +1,10 @@
 //! Draws a waterfall. A short call becomes a mark on its caller's lane, which keeps the number of lanes low.
 
 use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
-use netsplit_engine::vocabulary::{Outcome, Status};
-use netsplit_scenario::internal::RaceKind;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::node_kinds::RaceKind;
 
 use super::caption::CaptionTopic;
 use super::examples::Finding;

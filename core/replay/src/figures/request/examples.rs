@@ -5,16 +5,13 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::{ClientRequest, Recording};
 use netsplit_engine::vocabulary::{Observed, Outcome};
 use netsplit_machines::events::EventChange;
-use netsplit_scenario::internal::is_transactional_consumer;
+use netsplit_scenario::node_kinds::{RaceKind, is_transactional_consumer, races, torn_writes};
 
 use crate::figures::cursor::{Cursor, Focus, LINK_PRECISION};
 use crate::figures::example::Partner;
+use netsplit_scenario::cause::Mechanism;
+use netsplit_scenario::cause::words::callouts::title;
 use netsplit_scenario::evaluation;
-use netsplit_scenario::internal::RaceKind;
-use netsplit_scenario::internal::cause::Mechanism;
-use netsplit_scenario::internal::cause::words::callouts::title;
-use netsplit_scenario::internal::races;
-use netsplit_scenario::internal::torn_writes;
 
 /// A run is divided into this many time ranges, each with one example that the reader can step to.
 const TIME_RANGE_COUNT: u64 = 5;

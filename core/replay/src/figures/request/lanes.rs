@@ -1,10 +1,11 @@
 //! Turns the call tree of a request into rows, and ranks them so that a small figure can show the most important ones.
 
 use netsplit_base::panel::Tone;
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::payload::Payload;
-use netsplit_engine::vocabulary::{Outcome, Status};
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_engine::write_values::writer_of;
 
 use super::call_tree::{Attempt, Call, Outage, Task};
 use super::examples::{Example, Finding};
@@ -12,7 +13,7 @@ use super::notes::{Note, NoteKind};
 use super::row::{Remark, Row, RowEnding, RowKind, rank_rows};
 use super::traced::TracedRequest;
 use super::{Lane, LatencyCategory, format_duration, format_occurrences};
-use netsplit_scenario::internal::RaceKind;
+use netsplit_scenario::node_kinds::RaceKind;
 
 const MAX_LANES: usize = 40;
 /// Parallel calls to one node share a row if there are more than this many.

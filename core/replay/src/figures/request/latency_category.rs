@@ -1,7 +1,7 @@
 //! The categories of a latency breakdown, and their labels.
 
 use netsplit_engine::plan::Shape;
-pub use netsplit_scenario::internal::cause::Place;
+use netsplit_scenario::cause::Place;
 use serde::{Deserialize, Serialize};
 
 /// A category in the latency breakdown of a request.
@@ -33,7 +33,6 @@ pub const REST: &str = "other";
 
 impl LatencyCategory {
     /// A short description of the request's activity: `queued for a thread`.
-    #[doc(hidden)]
     pub fn does(self, place: Place, shape: &Shape) -> String {
         let words = match self {
             Self::Queue => "queued for a thread",
@@ -50,7 +49,6 @@ impl LatencyCategory {
     }
 
     /// The label in a latency breakdown, including the location: `queueing for a thread at App`.
-    #[doc(hidden)]
     pub fn says(self, place: Place, shape: &Shape) -> String {
         let awaited = place.awaits(shape);
         let place = place.name(shape);

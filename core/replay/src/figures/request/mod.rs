@@ -4,13 +4,11 @@
 //! the chosen requests. `lanes` turns their [call trees](call_tree) into rows, `notes` adds their effects on the data, and `caption` names the
 //! mechanism.
 
-#[doc(hidden)]
 pub mod call_tree;
 mod caption;
 mod drawing;
 mod examples;
 mod lanes;
-#[doc(hidden)]
 pub mod latency_category;
 mod notes;
 pub(super) mod packets;
@@ -27,7 +25,7 @@ use serde::{Deserialize, Serialize};
 use super::consensus::Caption;
 use super::{FigureFamily, Subject};
 use examples::Selection;
-pub use latency_category::LatencyCategory;
+use latency_category::LatencyCategory;
 
 pub(super) const FAMILY: FigureFamily = FigureFamily {
     id_prefix: "request",

@@ -2,18 +2,15 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::vocabulary::{LeaseChange, Observed, TransactionChange};
+use netsplit_engine::write_values::writer_of;
 use netsplit_machines::events::EventChange;
 use netsplit_machines::transactions::database::Abort;
-use netsplit_scenario::internal::is_transactional_consumer;
+use netsplit_scenario::node_kinds::{Access, RaceKind, accesses, is_transactional_consumer};
 
 use super::examples::Finding;
 use super::row::{Remark, RowEnding};
-use netsplit_scenario::internal::Access;
-use netsplit_scenario::internal::RaceKind;
-use netsplit_scenario::internal::accesses;
 
 /// The maximum number of notes of one request.
 const MAX_NOTES: usize = 200;

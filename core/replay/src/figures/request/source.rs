@@ -7,7 +7,7 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Annotation, Level, Recording, Step, StepEvent};
 use netsplit_engine::simulation::{Progress, Simulation};
-use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::cause::Harm;
 
 use super::call_tree::{CallTree, call_trees, outages};
 use super::caption::CaptionTopic;

@@ -2,12 +2,13 @@
 
 use netsplit_base::random::mix64;
 use netsplit_base::sort;
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{Observed, Status};
+use netsplit_engine::vocabulary::Observed;
 
 use super::{Flow, KeyRange, Layout, Ring, Shard};
 use crate::figures::cursor::{Cursor, Focus, playback_second};
@@ -18,8 +19,8 @@ use crate::figures::replicas::settings_at;
 use crate::figures::system::SystemSource;
 use crate::figures::{Body, Source};
 use crate::replay::utilisation;
-use netsplit_scenario::internal::RouterSettings;
-use netsplit_scenario::node_kinds::router::params::Division;
+use netsplit_scenario::node_kinds::RouterSettings;
+use netsplit_scenario::node_kinds::router::params::Partitioning;
 
 /// The shard index of a key whose owner the recording does not show.
 const UNKNOWN_SHARD: u16 = u16::MAX;
@@ -188,9 +189,9 @@ fn observed_owners(
 
 fn layout(settings: &RouterSettings) -> Layout {
     match settings.by {
-        Division::Modulo => Layout::Modulo,
-        Division::Range => Layout::Ranges,
-        Division::Ring | Division::Region => Layout::Ring,
+        Partitioning::Modulo => Layout::Modulo,
+        Partitioning::Range => Layout::Ranges,
+        Partitioning::Ring | Partitioning::Region => Layout::Ring,
     }
 }
 

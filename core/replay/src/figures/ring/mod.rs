@@ -3,8 +3,7 @@
 //! The recording does not hold the positions of virtual nodes. On a hash ring, a key's owner is therefore taken from the
 //! requests and migrations of that key, and keys that the run never touches are left out. Key counts are exact.
 
-#[doc(hidden)]
-pub(crate) mod index;
+pub mod index;
 
 use netsplit_engine::plan::Plan;
 use serde::{Deserialize, Serialize};

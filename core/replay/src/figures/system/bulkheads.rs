@@ -3,10 +3,11 @@
 use netsplit_base::params::counted;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{FailureSource, settings_at, traced_failures};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::recording::Recording;
-use netsplit_scenario::internal::ResolvedBulkhead;
+use netsplit_engine::recording::failures::{FailureSource, traced_failures};
+use netsplit_scenario::policies::resolved::ResolvedBulkhead;
 
 use super::cards::CardBuilder;
 use crate::figures::architecture::graph::Graph;

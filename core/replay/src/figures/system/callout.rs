@@ -3,9 +3,10 @@
 use std::cmp::Reverse;
 
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::words::{Extent, Site};
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
-use netsplit_scenario::internal::sentence::{IS, Sentence, sentence, verb};
+use netsplit_scenario::cause::words::{Extent, Site};
+use netsplit_scenario::cause::{Cause, Delay, Harm, Mechanism, Place};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{IS, Sentence, verb};
 
 use super::SystemSource;
 use super::clients::retry_percent;

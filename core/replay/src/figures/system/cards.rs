@@ -1,10 +1,11 @@
 //! The state of the cards: faults, roles, queues, threads and outcomes.
 
+use netsplit_base::status::Status;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::RunSnapshot;
-use netsplit_engine::vocabulary::{ReportName, Status};
-use netsplit_scenario::internal::cause::Place;
+use netsplit_engine::plan::timetable::settings_at;
+use netsplit_engine::vocabulary::ReportName;
+use netsplit_scenario::cause::Place;
 
 use super::SystemSource;
 use super::callout::{LocatedSymptom, Symptom};

@@ -6,7 +6,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_scenario::internal::raised_sliders;
+use netsplit_scenario::assumptions::raised_sliders;
 
 use super::SystemSource;
 use super::callout::Symptom;

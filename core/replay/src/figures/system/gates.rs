@@ -1,8 +1,8 @@
 //! The gates on wires: circuit breakers, limits and pools.
 
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::vocabulary::BreakerState;
 use netsplit_machines::resilience::{BreakerSettings, TripCondition};
 

@@ -3,14 +3,15 @@
 use std::sync::OnceLock;
 
 use netsplit_base::params::counted;
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::Status;
-use netsplit_scenario::internal::log_history::{LogHistory, SubscriptionHistory};
-use netsplit_scenario::internal::{Phrase, index_broker};
+use netsplit_scenario::node_kinds::index_broker;
+use netsplit_scenario::node_kinds::log_history::{LogHistory, SubscriptionHistory};
+use netsplit_scenario::scenario::phrase::Phrase;
 
 use super::SystemSource;
 use crate::figures::architecture::path::Path;

@@ -28,7 +28,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{ConnectionChange, Observed};
-use netsplit_scenario::internal::custom_document;
+use netsplit_scenario::assumptions::custom_document;
 
 use super::architecture::blueprint::Blueprint;
 use super::architecture::graph::Graph;

@@ -1,10 +1,12 @@
 //! Why an attempt ended as it did, from the recorded outcome of its response and of the calls that policies rejected.
 
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{FailureSource, settings_at, traced_failures};
-use netsplit_engine::vocabulary::{Outcome, Status};
-use netsplit_scenario::internal::cause::words::tag;
-use netsplit_scenario::internal::cause::{Delay, Mechanism};
+use netsplit_engine::plan::timetable::settings_at;
+use netsplit_engine::recording::failures::{FailureSource, traced_failures};
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::cause::words::tag;
+use netsplit_scenario::cause::{Delay, Mechanism};
 
 use super::script::AnimationScript;
 use crate::figures::drawing::{Label, Style};

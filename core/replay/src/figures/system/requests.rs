@@ -4,7 +4,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::cause::Harm;
 
 use crate::figures::cursor::playback_second;
 use crate::figures::drawing::{Label, Style};

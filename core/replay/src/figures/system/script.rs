@@ -4,12 +4,13 @@
 //! the request reaches the place that decides its outcome at the simulated time. A playback second of zero slows nothing down.
 
 use netsplit_base::sort;
+use netsplit_base::status::Status;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{Outcome, Status};
-use netsplit_scenario::internal::cause::words::tag;
-use netsplit_scenario::internal::cause::{Delay, Mechanism};
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::cause::words::tag;
+use netsplit_scenario::cause::{Delay, Mechanism};
 
 use super::SystemSource;
 use super::reason::{self, Reason};
@@ -323,7 +324,7 @@ impl AnimationScript<'_> {
             self.leg_end_times[first].1,
             self.animation_time(first, attempt.ended.min(self.recording.end)),
         );
-        let timeout = netsplit_engine::internal::settings_at(self.plan, attempt.sent).routes
+        let timeout = netsplit_engine::plan::timetable::settings_at(self.plan, attempt.sent).routes
             [usize::from(attempt.route)]
         .timeout;
         let timeout_fraction = timeout

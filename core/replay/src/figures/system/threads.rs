@@ -1,8 +1,8 @@
 //! The queue and the thread pool of a card.
 
 use netsplit_base::params::counted;
-use netsplit_engine::internal::settings_at;
-use netsplit_scenario::internal::cause::Place;
+use netsplit_engine::plan::timetable::settings_at;
+use netsplit_scenario::cause::Place;
 
 use super::callout::Symptom;
 use super::cards::CardBuilder;

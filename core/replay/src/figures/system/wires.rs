@@ -2,10 +2,10 @@
 
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::cause::Place;
+use netsplit_engine::plan::timetable::settings_at;
+use netsplit_scenario::cause::Place;
 
 use super::SystemSource;
 use super::callout::{LocatedSymptom, Symptom};

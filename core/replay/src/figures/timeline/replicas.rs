@@ -1,12 +1,13 @@
 //! Shows when each replica was up, starting or down, on the same time axis as the clients' requests.
 
+use netsplit_base::status::Status;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
+use netsplit_engine::vocabulary::{HealthChange, Observed};
 use netsplit_machines::detection::MemberStatus;
-use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::sentence::Names;
+use netsplit_scenario::cause::Harm;
+use netsplit_scenario::sentence::Names;
 
 use super::{HISTOGRAM_BINS, MAX_LANES, add_to_histogram, peak_count};
 use crate::figures::axis::{Axis, linear_ticks};

@@ -1,9 +1,10 @@
 //! The callout of a transaction: its stage, and the cause that holds it up or has ended it.
 
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::RunSnapshot;
-use netsplit_engine::vocabulary::{MessageKind, Status};
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
+use netsplit_engine::vocabulary::MessageKind;
+use netsplit_scenario::cause::{Cause, Delay, Mechanism};
 
 use super::caption::{self, Stage};
 use super::contention::LockWaiter;

@@ -3,7 +3,7 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_machines::transactions::two_phase::CommitProtocol;
-use netsplit_scenario::internal::StepDefect;
+use netsplit_scenario::node_kinds::StepDefect;
 
 use super::index::TransactionIndex;
 use super::record::TransactionRecord;

@@ -3,12 +3,12 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::vocabulary::{MessageKind, RequestKind};
 use netsplit_machines::events::Rule;
-use netsplit_scenario::internal::LedgerSettings;
-use netsplit_scenario::internal::cause::{Mechanism, words};
+use netsplit_scenario::cause::{Mechanism, words};
+use netsplit_scenario::node_kinds::LedgerSettings;
 
 use super::index::TransactionIndex;
 use super::record::{self, StateChange, TransactionRecord};

@@ -1,6 +1,6 @@
 //! An index of the transactions of one coordinator, or of the orders of all ledgers.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, SECOND, Span};
@@ -16,7 +16,7 @@ use super::{Protocol, ledger_processes};
 use crate::figures::cursor::Focus;
 use crate::figures::history::ProcessState;
 use crate::figures::traffic::Transit;
-use netsplit_scenario::internal::CoordinatorSettings;
+use netsplit_scenario::node_kinds::two_phase::settings::CoordinatorSettings;
 
 /// The maximum time for which an open transaction is shown in preference to newer transactions.
 const MAX_FEATURED_AGE: Span = Span(10 * SECOND);

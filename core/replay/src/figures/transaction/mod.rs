@@ -29,8 +29,8 @@ use crate::figures::episode::{Ending, Episode, FinalState};
 use crate::figures::example::Partner;
 use crate::figures::history::ProcessState;
 use index::TransactionIndex;
-use netsplit_scenario::internal::CoordinatorSettings;
-use netsplit_scenario::internal::LedgerSettings;
+use netsplit_scenario::node_kinds::LedgerSettings;
+use netsplit_scenario::node_kinds::two_phase::settings::CoordinatorSettings;
 use record::TransactionRecord;
 
 pub(super) const FAMILY: FigureFamily = FigureFamily {

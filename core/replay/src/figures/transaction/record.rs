@@ -8,7 +8,7 @@ use super::Protocol;
 use super::state::State;
 use crate::figures::axis::Axis;
 use crate::figures::traffic::Transit;
-use netsplit_scenario::internal::StepDefect;
+use netsplit_scenario::node_kinds::StepDefect;
 
 /// The number of initial copies of a retried message that are kept, in addition to the last copy.
 const MAX_KEPT_RETRIES: usize = 3;

@@ -1,6 +1,6 @@
 //! Folds the retries of a message that all fail into one arrow with a count.
 
-use netsplit_scenario::internal::cause::Delay;
+use netsplit_scenario::cause::Delay;
 
 use super::index::TransactionIndex;
 use super::record::{Message, TransactionRecord};

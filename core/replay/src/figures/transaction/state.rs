@@ -5,7 +5,7 @@ use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, SagaC
 use netsplit_machines::events::Change;
 use netsplit_machines::transactions::saga::{Effect, Phase, SagaOutcome};
 use netsplit_machines::transactions::two_phase::{BranchState, Decision};
-use netsplit_scenario::internal::StepDefect;
+use netsplit_scenario::node_kinds::StepDefect;
 
 use super::Protocol;
 

@@ -1,12 +1,12 @@
 //! Marks the step for which a saga fails `all-or-compensated`. The verdict decides that, from the data that remains.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, SagaChange};
-use netsplit_scenario::internal::{StepDefect, TornStep, torn_steps};
+use netsplit_scenario::node_kinds::{StepDefect, TornStep, torn_steps};
 
 use super::record::{StateChange, TransactionRecord};
 use super::state::State;

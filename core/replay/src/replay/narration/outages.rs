@@ -1,14 +1,14 @@
 //! Narrates faults, processes that stop or restart, and the requests that fail in the meantime.
 
 use netsplit_base::params::{capitalize, counted};
+use netsplit_base::status::Status;
 use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::injected_faults;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::PlannedFault;
+use netsplit_engine::plan::sliders::injected_faults;
 use netsplit_engine::recording::{ClientRequest, TraceEvent};
-use netsplit_engine::vocabulary::Status;
 
 use super::{MIN_CUE_DISTANCE, NarratedEvent, is_sampled};
 use crate::replay::retries::{self, RepeatKind, repeated_route};

@@ -3,7 +3,7 @@
 use netsplit_engine::vocabulary::Outcome;
 
 use super::{Delay, Harm, Mechanism, Site, Vacancy, effect, state};
-use crate::internal_sentence as sentence;
+use crate::sentence;
 use crate::sentence::{HAS, IS, Sentence, verb};
 
 /// The headline for a store without a working leader. `election` names the latest election, such as `term 5`.

@@ -3,7 +3,7 @@
 use netsplit_engine::plan::Shape;
 
 use crate::cause::Place;
-use crate::internal_sentence as sentence;
+use crate::sentence;
 use crate::sentence::{Names, NodeName, Piece, Sentence};
 
 /// The replicas of a node that a cause involves.

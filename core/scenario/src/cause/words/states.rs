@@ -4,7 +4,7 @@ use netsplit_engine::vocabulary::Outcome;
 
 use super::Site;
 use crate::cause::{Delay, Mechanism, Vacancy};
-use crate::internal_sentence as sentence;
+use crate::sentence;
 use crate::sentence::Piece::Detail;
 use crate::sentence::{ARE, DOES, HAS, IS, Sentence, verb};
 

@@ -9,6 +9,7 @@ pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     check_counts(facts.recording)
 }
 
+/// Checks that every request is counted once, as finished or unfinished.
 pub fn check_counts(recording: &Recording) -> CheckResult {
     let operations = &recording.operations;
     let unfinished =

@@ -1,9 +1,7 @@
 //! Accounting checks for every run: each request ends exactly once, and Little's law holds to the nanosecond.
 
-#[doc(hidden)]
-pub(crate) mod conservation;
-#[doc(hidden)]
-pub(crate) mod little;
+pub mod conservation;
+pub mod little;
 
 use netsplit_engine::observer::{Observer, VerdictDefinition, always};
 

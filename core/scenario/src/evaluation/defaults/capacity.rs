@@ -1,7 +1,7 @@
 //! Default limits that a run has reached.
 
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::injected_faults;
+use netsplit_engine::plan::sliders::injected_faults;
 
 use super::symptom::Symptom;
 use super::{Context, Finding};

@@ -11,14 +11,14 @@ mod settings;
 mod symptom;
 mod trial;
 
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::Field;
 use netsplit_base::summary::{NodeSummary, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Distance, Plan, PlannedFault};
 use serde_json::Value;
 
-use crate::assumptions::document_of;
+use crate::assumptions::custom_document;
 use crate::cause::{Cause, Delay, Factor, Family, Mechanism};
 use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::document::value_at;
@@ -137,7 +137,7 @@ fn has_plain_latency(facts: &EvaluationContext<'_>, summary: &Summary) -> bool {
     let value = |id| summary.metric(id).and_then(|metric| metric.value);
     let queues_by_default = |node: &NodeSummary| {
         node.queue_max > 0
-            && document_of(plan).is_some_and(|document| {
+            && custom_document(plan).is_some_and(|document| {
                 document.value()["nodes"][&node.node]["concurrency"].is_null()
             })
     };
@@ -177,7 +177,7 @@ pub fn default_notices(
     let mut caveats = Vec::new();
     let mut reported = Vec::new();
     let mut rejected = Vec::new();
-    if let Some(document) = document_of(facts.plan)
+    if let Some(document) = custom_document(facts.plan)
         && let Ok(scenario) = &document.scenario()
     {
         let context = Context { facts, document, scenario, replan, settings_of };

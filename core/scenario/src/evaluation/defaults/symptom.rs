@@ -1,6 +1,6 @@
 //! The results that need an explanation: failed SLOs and verdicts, and sizeable harms that no SLO covers.
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;

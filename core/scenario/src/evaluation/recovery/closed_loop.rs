@@ -1,9 +1,9 @@
 //! The recovery of closed loops. Users who wait send nothing, so their harm shows in the number of responses and in no ratio.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::{Instant, SECOND, Span};
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::plan::{Load, Settings};
 use netsplit_engine::recording::ClientRequest;
 

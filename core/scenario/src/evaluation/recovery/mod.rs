@@ -2,11 +2,11 @@
 
 mod closed_loop;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::injected_faults;
 use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext};
+use netsplit_engine::plan::sliders::injected_faults;
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::{Outcome, RequestKind};

@@ -4,12 +4,13 @@ use netsplit_base::summary::Line;
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::{LatencySet, TypeTotals};
 use netsplit_engine::observer::{
     ChartDefinition, Derived, EvaluationContext, TimeAxis, always, ratio,
 };
 use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::ProcessBin;
+use netsplit_engine::recording::latency_set::LatencySet;
+use netsplit_engine::recording::totals::TypeTotals;
 
 use crate::evaluation::{replica_counts, totals};
 

@@ -3,8 +3,9 @@
 use std::cell::OnceCell;
 
 use netsplit_base::time::Span;
-use netsplit_engine::internal::{LatencySet, RequestTotals, TypeTotals};
 use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
+use netsplit_engine::recording::latency_set::LatencySet;
+use netsplit_engine::recording::totals::{RequestTotals, TypeTotals};
 
 use super::in_flight::GracePeriods;
 use super::latency::LatencyStats;

@@ -4,8 +4,9 @@
 //! neither successes nor failures. All other unfinished requests are *overdue*, and count as failed.
 
 use netsplit_base::time::Span;
-use netsplit_engine::internal::{LatencySet, injected_faults};
 use netsplit_engine::observer::{Derived, EvaluationContext, TimeAxis};
+use netsplit_engine::plan::sliders::injected_faults;
+use netsplit_engine::recording::latency_set::LatencySet;
 
 use super::counts::Totals;
 

@@ -3,9 +3,9 @@
 use netsplit_base::summary::Histogram;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::LatencySet;
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::recording::ClientRequest;
+use netsplit_engine::recording::latency_set::LatencySet;
 
 use super::counts::MeasuredRequests;
 
@@ -15,7 +15,7 @@ pub(in crate::evaluation) const PERCENTILES: [(&str, f64); 5] =
 
 /// The request latencies in the measurement window.
 #[non_exhaustive]
-pub struct Latencies {
+pub(crate) struct Latencies {
     /// The latency distribution of all requests.
     pub histogram: Histogram,
 }

@@ -21,22 +21,23 @@ pub(super) use charts::{CompletionCounts, is_between_replicas};
 pub(super) use counts::{MeasuredRequests, Totals};
 pub(super) use finish::has_finite_workload as has_fixed_requests;
 pub(super) use in_flight::{GracePeriods, UsualLatency};
+pub(crate) use latency::Latencies;
 pub(super) use latency::PERCENTILES;
-pub use latency::{Latencies, of_successes};
+pub use latency::of_successes;
 pub(super) use of_types::resolve_metric_id;
 pub use of_types::{measured as measured_of_types, metrics as metrics_of_types};
 
 use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::second_of;
 use netsplit_engine::observer::{
     DisplayPriority, EvaluationContext, MetricDefinition, Observer, always, checked_ratio, no_note,
 };
+use netsplit_engine::recording::totals::second_of;
 
 use super::totals;
 
 /// The observer (metric, check and chart definitions) for client requests.
-pub const REQUESTS: Observer =
+pub(crate) const REQUESTS: Observer =
     Observer { metrics: &METRICS, charts: &charts::CHARTS, ..Observer::NONE };
 
 const P95: MetricDefinition = MetricDefinition {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::{Line, Metric};
 use netsplit_engine::observer::{Derived, EvaluationContext, MetricDefinition};
 

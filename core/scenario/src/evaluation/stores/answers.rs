@@ -1,12 +1,13 @@
 //! Staleness of the responses that clients get, through all caches and backends.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::{accesses, ordinal_of, writer_of};
 use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::StoreCall;
+use netsplit_engine::recording::accesses::accesses;
+use netsplit_engine::write_values::{ordinal_of, writer_of};
 
 use super::client_view::{ClientView, as_write, kind_of};
 use super::staleness::{Read, is_successful_read, reads_with_load_times};

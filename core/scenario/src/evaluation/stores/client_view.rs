@@ -3,12 +3,13 @@
 //! A write counts from the client's acknowledgement, so a read is stale until a late copy arrives. A cache hit reads the stores from which
 //! its entry was loaded.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::sort;
-use netsplit_engine::internal::{accesses, first_value, ordinal_of, writer_of};
 use netsplit_engine::observer::{Derived, EvaluationContext};
+use netsplit_engine::recording::accesses::accesses;
 use netsplit_engine::recording::{ClientRequest, StoreCall, with_second_keys};
 use netsplit_engine::vocabulary::{DROP, Outcome, RequestKind, Verb, written_by};
+use netsplit_engine::write_values::{first_value, ordinal_of, writer_of};
 
 use super::key_spaces::{KeySpaces, RequestSource, Written};
 use super::staleness::{has_registers, is_successful_read};

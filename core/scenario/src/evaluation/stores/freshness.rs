@@ -30,6 +30,7 @@ impl Derived for Ages {
 }
 
 impl Ages {
+    /// Indexes the reads that follow an acknowledged write.
     pub fn new(reads: &[Read]) -> Self {
         let ages = reads.iter().filter_map(|read| Some((read.age?, read.is_stale())));
         let mut ages: Vec<_> = ages.collect();
@@ -101,6 +102,7 @@ fn freshness_point(group: &[(Span, bool)]) -> (f64, f64) {
     (age as f64 / count / 1e9, fresh_count as f64 / count)
 }
 
+/// The freshness curve by the number of versions that a read is behind.
 pub fn by_versions(reads: &[Read]) -> Vec<(f64, f64)> {
     // A read with no earlier acknowledged write cannot be stale.
     let behind: Vec<_> =

@@ -1,14 +1,14 @@
 //! The accesses of a run as each store sees them, and their conversion for the checker.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_checker::history::{Call, Clock, Completion, History, Operation, Timestamp, Value};
-use netsplit_engine::internal::has_idempotency_keys;
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, StoreCall, with_second_keys};
 use netsplit_engine::vocabulary::{Outcome, Verb};
+use netsplit_engine::write_values::has_idempotency_keys;
 
 /// The calls to a store as operations on single keys, in the order of their invocations.
 pub(super) fn store_operations(facts: &EvaluationContext<'_>, store: usize) -> Vec<StoreCall> {
@@ -97,7 +97,6 @@ fn backdate_replays(calls: &mut [StoreCall]) {
 
 /// For each entry of `calls`, the index of the simulated user that made the call. Users are numbered from 0, in order of first
 /// appearance.
-#[doc(hidden)]
 pub fn users_of(recording: &Recording, calls: &[StoreCall]) -> Vec<u32> {
     let mut user_indices = SortedMap::new();
     let user_index = |call: &StoreCall| {
@@ -148,7 +147,6 @@ pub fn value(value: u32) -> Value {
 }
 
 /// Classifies a store call for the consistency checker: succeeded, definitely failed, or outcome unknown.
-#[doc(hidden)]
 pub fn completion(call: &StoreCall) -> Completion {
     match (call.outcome, call.kind) {
         (Some(Outcome::Success), Verb::Write | Verb::CompareAndSet | Verb::Event) => {

@@ -6,9 +6,10 @@
 
 use std::ops::Range;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_engine::internal::{is_in_degrading_try, transaction_writes};
+use netsplit_base::collections::{SortedMap, SortedSet};
+use netsplit_engine::plan::is_in_degrading_try;
 use netsplit_engine::plan::{Op, Plan, Program, Settings};
+use netsplit_engine::simulation::call::accesses::transaction_writes;
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use crate::node_kinds::subscriber_routes;

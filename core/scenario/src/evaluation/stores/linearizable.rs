@@ -45,7 +45,6 @@ impl Derived for StoresVerdict {
 
 /// The history of the store that determined the result of the `linearizable` check. If no store was read, the history of the
 /// first store that was called.
-#[doc(hidden)]
 pub fn deciding_history(facts: &EvaluationContext<'_>) -> Option<Vec<StoreCall>> {
     let first_called = facts.recording.store_calls.first()?.store;
     let store = facts.get::<StoresVerdict>().1.unwrap_or(first_called.into());

@@ -3,30 +3,22 @@
 pub(super) mod answers;
 mod bounded;
 mod client_view;
-#[doc(hidden)]
-pub(crate) mod freshness;
-#[doc(hidden)]
+pub mod freshness;
 pub(crate) mod history;
 mod key_spaces;
-#[doc(hidden)]
 pub(crate) mod linearizable;
-#[doc(hidden)]
-pub(crate) mod load;
+pub mod load;
 mod races;
 pub(super) mod scope;
 mod sessions;
 mod settled;
-pub(crate) mod stale_causes;
-#[doc(hidden)]
-pub(crate) mod staleness;
+pub mod stale_causes;
+pub mod staleness;
 mod timeline;
 
-#[doc(hidden)]
-pub use {
-    history::{completion, users_of},
-    linearizable::deciding_history,
-    sessions::session_history,
-};
+pub use history::{completion, for_checker, users_of, value};
+pub use linearizable::{StoresVerdict, deciding_history};
+pub use sessions::session_history;
 
 use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::Span;

@@ -8,15 +8,17 @@
 //!                    consumer            read
 //! ```
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::params::counted;
 use netsplit_base::sort;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::{Access, AccessOrigin, Footprint, accesses, writer_of};
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::footprint::Footprint;
 use netsplit_engine::recording::StoreCall;
+use netsplit_engine::recording::accesses::{Access, AccessOrigin, accesses};
 use netsplit_engine::vocabulary::RequestKind;
+use netsplit_engine::write_values::writer_of;
 use netsplit_machines::replication::multi_leader::{Conflicts, MultiLeaderSettings};
 
 use super::staleness::{has_registers, is_successful_read};

@@ -1,6 +1,7 @@
 //! The scope of a pass: the stores that it covers, and the harm that clients suffer outside them.
 
-use netsplit_base::internal::{Caveat, CaveatCode, SortedSet};
+use netsplit_base::caveat::{Caveat, CaveatCode};
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::join_names;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;

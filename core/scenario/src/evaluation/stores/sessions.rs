@@ -2,14 +2,14 @@
 //!
 //! [`netsplit_checker::verdicts::guarantees`] defines them.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::summary::{CheckOutcome, Evidence};
 use netsplit_checker::verdicts::guarantees::{self, Decision, Guarantee};
 use netsplit_engine::driver::ConsistencyLevel;
-use netsplit_engine::internal::{ordinal_of, writer_of};
 use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
+use netsplit_engine::write_values::{ordinal_of, writer_of};
 
 use super::client_view::ClientView;
 use super::{history, read_guarantees, scope};
@@ -110,7 +110,6 @@ const fn verdict<const INDEX: usize>() -> VerdictDefinition {
 }
 
 /// The history on which the session guarantees are checked; `None` if the run checks none.
-#[doc(hidden)]
 pub fn session_history(facts: &EvaluationContext<'_>) -> Option<Vec<StoreCall>> {
     let is_checked = CHECKS.iter().any(|check| check.applies(facts.plan));
     is_checked.then(|| client_history(facts))

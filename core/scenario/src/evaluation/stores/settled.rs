@@ -1,6 +1,6 @@
 //! The time until a client's write has reached every store, including asynchronous writes.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{EvaluationContext, quantiles};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};

@@ -1,11 +1,11 @@
 //! The cause of each stale read, from the write that it missed.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::{Derived, EvaluationContext, Loss};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::quorum::{QuorumSettings, Regions};

@@ -6,7 +6,7 @@
 //! read                             |--- 1 ---|      stale: 2 was confirmed before it began, and began after 1 was
 //! ```
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{Derived, EvaluationContext};

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::vocabulary::{EventId, RequestKind};
 

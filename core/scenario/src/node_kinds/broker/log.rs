@@ -1,6 +1,6 @@
 //! A broker's storage for unfinished events: memory, a local disk or a replicated log.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::random::Entity;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, Runtime, TaskId, begin_sync};

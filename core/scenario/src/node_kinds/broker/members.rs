@@ -10,7 +10,7 @@
 
 use std::convert::Infallible;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::detection::{FixedTimeout, HeartbeatMonitor, MemberStatus, Output, TimerId};
 use netsplit_machines::events::{ConsumerGroup, GroupChange, Input};

@@ -14,7 +14,7 @@ node! {
         /// The broker's topics, keyed by name. Two brokers cannot use the same topic name.
         topics: BTreeMap<String, Topic>;
         /// Where the broker stores unconsumed events.
-        keeps: Keeps = Keeps::Disk, @fixed;
+        keeps: Retention = Retention::Disk, @fixed;
         /// Time that the broker takes to process one published event.
         work: Distribution = Distribution::Constant(Span(100_000));
         /// Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group
@@ -44,7 +44,7 @@ declare! {
         /// run in the broker's `zone`. To run the broker's controller in its own zone, list one zone per replica and then one extra zone. By default, the broker's controller fails only if a majority of the replicas' zones fail.
         zones: Vec<String> = Vec::new(), @fixed;
         /// Producer acks: the replicas that must store an event before the broker acknowledges it.
-        acknowledge: Copies = Copies::All;
+        acknowledge: ProducerAcks = ProducerAcks::All;
         /// Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is
         /// below this value.
         minimum: u32 = 2, in 1.0..=7.0;
@@ -63,7 +63,7 @@ declare! {
 
 choices! {
     /// Producer acks: the replicas that must store an event before the broker acknowledges it.
-    pub enum Copies {
+    pub enum ProducerAcks {
         /// acks=0: the broker acknowledges immediately. With acks=0, a leader crash loses events that are not yet on disk.
         None = "none",
         /// acks=1: the broker acknowledges once the event is on the leader's disk. With acks=1, a failover can lose an acknowledged
@@ -106,9 +106,9 @@ declare! {
         /// Session timeout: how long the broker waits for a consumer's heartbeat before it reassigns that consumer's partitions.
         session: Span = Span::from_millis(10_000), in 0.001..=86400.0;
         /// Rebalance protocol: which partitions pause during a rebalance.
-        rebalance: Stops = Stops::All;
+        rebalance: RebalanceProtocol = RebalanceProtocol::All;
         /// Whether consumers fetch events by long polling or short polling.
-        sends: Sends = Sends::AtOnce;
+        sends: PollingMode = PollingMode::AtOnce;
         /// Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without
         /// static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire.
         static_membership: bool = false;
@@ -120,7 +120,7 @@ declare! {
 
 choices! {
     /// Rebalance protocol: which partitions pause during a rebalance.
-    pub enum Stops {
+    pub enum RebalanceProtocol {
         /// Eager rebalancing: all consumers give up their partitions until every consumer has rejoined the group.
         All = "all",
         /// Cooperative rebalancing: consumption pauses only on the partitions that move to another consumer.
@@ -130,7 +130,7 @@ choices! {
 
 choices! {
     /// Whether consumers fetch events by long polling or short polling.
-    pub enum Sends {
+    pub enum PollingMode {
         /// Long polling: the broker sends events as soon as they arrive.
         AtOnce = "at once",
         /// Short polling: a consumer fetches the waiting events each time it sends a heartbeat.
@@ -140,7 +140,7 @@ choices! {
 
 choices! {
     /// Where the broker stores unconsumed events.
-    pub enum Keeps {
+    pub enum Retention {
         /// The broker writes each event to disk before acknowledging it, so a crash loses no acknowledged event.
         Disk = "disk",
         /// The broker keeps events only in memory, so publishing is faster but a crash loses all unconsumed events.

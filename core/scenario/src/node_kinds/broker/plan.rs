@@ -16,7 +16,8 @@ use serde_json::json;
 
 use super::driver::BrokerDriver;
 use super::params::{
-    Acknowledge, Broker, Copies, Delivery, Group, Keeps, Replicated, Sends, Stops, Topic,
+    Acknowledge, Broker, Delivery, Group, PollingMode, ProducerAcks, RebalanceProtocol, Replicated,
+    Retention, Topic,
 };
 use crate::node_kinds::OPERATIONS;
 use crate::node_kinds::contract::{Guarantee, Hosting, NodeContext, NodeKind, Resolver, Weakness};
@@ -82,10 +83,10 @@ impl Group {
             initial_members,
             session_timeout: self.session,
             rebalance: match self.rebalance {
-                Stops::All => Rebalance::Eager,
-                Stops::Moved => Rebalance::Cooperative,
+                RebalanceProtocol::All => Rebalance::Eager,
+                RebalanceProtocol::Moved => Rebalance::Cooperative,
             },
-            short_polls: self.sends == Sends::Asked,
+            short_polls: self.sends == PollingMode::Asked,
             is_static: self.static_membership,
             max_poll_interval: self.max_poll_interval,
         }
@@ -97,9 +98,9 @@ impl Replicated {
         InSyncSettings {
             replicas: self.replicas,
             acknowledge: match self.acknowledge {
-                Copies::None => in_sync::Acks::None,
-                Copies::Leader => in_sync::Acks::Leader,
-                Copies::All => in_sync::Acks::All,
+                ProducerAcks::None => in_sync::Acks::None,
+                ProducerAcks::Leader => in_sync::Acks::Leader,
+                ProducerAcks::All => in_sync::Acks::All,
             },
             minimum: self.minimum,
             unclean: self.unclean,
@@ -109,8 +110,8 @@ impl Replicated {
         }
     }
 
-    fn check(&self, keeps: Keeps, path: &Path, issues: &mut Issues) {
-        if keeps == Keeps::Memory {
+    fn check(&self, keeps: Retention, path: &Path, issues: &mut Issues) {
+        if keeps == Retention::Memory {
             issues.add(path, "expected `keeps: disk` for a replicated log, found `keeps: memory`");
         }
         let replicas = self.replicas;
@@ -132,7 +133,7 @@ impl Replicated {
     }
 
     fn weakness(&self) -> Option<Weakness> {
-        let can_lose_events = self.acknowledge != Copies::All || self.unclean;
+        let can_lose_events = self.acknowledge != ProducerAcks::All || self.unclean;
         can_lose_events.then(|| {
             let reason =
                 "a failover can lose acknowledged events, because the new leader may not have them";
@@ -275,7 +276,7 @@ impl NodeKind for Broker {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        let memory_weakness = (self.keeps == Keeps::Memory).then(|| {
+        let memory_weakness = (self.keeps == Retention::Memory).then(|| {
             let reason =
                 "the broker stores events in memory, so a crash loses all unconsumed events";
             Weakness::new(Guarantee::Kept, reason, &[("keeps", json!("disk"))])
@@ -303,7 +304,7 @@ impl NodeKind for Broker {
             pool: self.pool(),
             handlers,
             machine: Some(Arc::new(Settings {
-                durable: self.keeps == Keeps::Disk,
+                durable: self.keeps == Retention::Disk,
                 idempotent: self.idempotent,
                 replication: self.replicated.as_ref().map(Replicated::settings),
                 subscriptions,

@@ -5,7 +5,7 @@
 //!                                   entries of earlier terms are committed, so delivery starts
 //! ```
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{
     Driver, Effect, MachineSettings, Protocol, Replica, Runtime, TaskId, TimerKey, Timers,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{CacheOperation, Driver, MachineSettings, Runtime, TaskId, TimerKey};

@@ -10,9 +10,10 @@ mod driver;
 mod in_process;
 mod observer;
 pub mod params;
-#[doc(hidden)]
 pub(crate) mod plan;
 mod warm;
 
 pub(super) use observer::CACHES;
 pub(crate) use observer::unconfirmed_flushes;
+
+pub use plan::Settings;

@@ -1,6 +1,6 @@
 //! Cache metrics: the hit ratio, and writes lost in a crash.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{

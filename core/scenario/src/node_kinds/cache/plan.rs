@@ -23,6 +23,7 @@ const MAX_KEYS: u32 = 2_000_000;
 /// The resolved settings of a cache.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Settings {
+    /// The settings of the cache's state machine.
     pub cache: CacheSettings,
     /// The flush delay of a write-behind cache.
     pub delay: Option<Span>,

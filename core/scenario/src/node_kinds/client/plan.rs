@@ -11,7 +11,7 @@ use netsplit_machines::traffic::RateCurve;
 use super::params::Client;
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::phrase::{Phrase, Role};
-use crate::scenario::{Arrivals, Deed, Mix, Open, Workload};
+use crate::scenario::{Arrivals, Mix, Open, RequestOperation, Workload};
 
 /// The maximum number of operations of a journey.
 const MAX_JOURNEY_LENGTH: usize = 1000;
@@ -167,10 +167,10 @@ fn resolve_load(workload: &Workload) -> Load {
     }
 }
 
-fn verb(operation: Deed) -> Verb {
+fn verb(operation: RequestOperation) -> Verb {
     match operation {
-        Deed::Read => Verb::Read,
-        Deed::Write => Verb::Write,
+        RequestOperation::Read => Verb::Read,
+        RequestOperation::Write => Verb::Write,
     }
 }
 

@@ -13,8 +13,8 @@
 //! work that a crash undid.
 
 mod check;
-pub(crate) mod driver;
-pub(crate) mod observer;
+pub mod driver;
+pub mod observer;
 pub mod params;
 mod plan;
 mod settings;

@@ -105,7 +105,7 @@ pub enum Statement {
     /// Rolls back the transaction unless the condition is true.
     Require(Condition),
     /// Sets each column to the value of its expression.
-    Write(BTreeMap<String, Sum>),
+    Write(BTreeMap<String, RowExpression>),
     /// Time that the application spends between statements while the transaction stays open.
     Work(OpenWork),
 }
@@ -126,7 +126,7 @@ one_entry! {
         /// Rolls back the transaction unless this condition is true.
         Require(Condition) = "require": "condition",
         /// Sets each column to the value of its expression.
-        Write(BTreeMap<String, Sum>) = "write": "{column: sum}",
+        Write(BTreeMap<String, RowExpression>) = "write": "{column: sum}",
     }
 
     fn find(&self, path: &[&str]) -> Option<netsplit_base::params::Param> {
@@ -149,7 +149,7 @@ pub struct Condition(pub Expression);
 
 /// An arithmetic expression over the columns of a row, such as `stock - 1`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Sum(pub Expression);
+pub struct RowExpression(pub Expression);
 
 /// Implements `Field` for an expression type that is parsed from text.
 macro_rules! expression {
@@ -177,4 +177,4 @@ macro_rules! expression {
 }
 
 expression!(Condition, Expression::condition, "a + b >= 100");
-expression!(Sum, Expression::sum, "a - 100");
+expression!(RowExpression, Expression::sum, "a - 100");

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::random::Sampler;
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;

@@ -1,6 +1,6 @@
 //! The driver of an event store: it logs and applies events, takes snapshots, and replays after a restart.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{

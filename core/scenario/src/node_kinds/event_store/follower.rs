@@ -1,6 +1,6 @@
 //! The driver of a projection: it applies its event store's events and serves reads from the result.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};

@@ -23,7 +23,7 @@ node! {
         /// corrupts only the balances, not the stored events.
         bug: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// Which snapshots the event store may load after a restart.
-        trusts: Trusts = Trusts::SameCode;
+        trusts: TrustedSnapshots = TrustedSnapshots::SameCode;
         /// Time that the event store takes to process one read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Time that the event store takes to process one write, excluding the disk flush (fsync).
@@ -42,7 +42,7 @@ node! {
 
 choices! {
     /// Which snapshots the event store may load after a restart.
-    pub enum Trusts {
+    pub enum TrustedSnapshots {
         /// The event store loads only snapshots that the current version of its code produced. Without a snapshot from the current
         /// code version, the event store replays its whole log. Changing the `bug` parameter simulates deploying a new code version.
         SameCode = "same-code",
@@ -69,7 +69,7 @@ node! {
         /// a request thread.
         apply: Distribution = Distribution::Constant(Span(100_000));
         /// Where the projection stores its state.
-        keeps: Keeps = Keeps::Disk;
+        keeps: ProjectionStorage = ProjectionStorage::Disk;
         /// The time, measured from the start of the run, at which the projection saves a checkpoint of its state and log offset. The projection saves the checkpoint at its first poll of the event store after the `checkpoint` time. A projection that loses its
         /// state in a crash or a `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the
         /// projection replays the whole event log.
@@ -87,7 +87,7 @@ node! {
 
 choices! {
     /// Where the projection stores its state.
-    pub enum Keeps {
+    pub enum ProjectionStorage {
         /// The projection stores its state and log offset on disk, and resumes from that offset after a restart.
         Disk = "disk",
         /// The projection keeps its state only in memory, and rebuilds it from the event log after a restart. The projection rejects

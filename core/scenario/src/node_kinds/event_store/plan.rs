@@ -12,7 +12,7 @@ use netsplit_engine::vocabulary::MessageKind;
 
 use super::driver::EventStoreDriver;
 use super::follower::ProjectionDriver;
-use super::params::{EventStore, Keeps, Projection, Trusts};
+use super::params::{EventStore, Projection, ProjectionStorage, TrustedSnapshots};
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::Kind;
 
@@ -102,7 +102,7 @@ impl NodeKind for EventStore {
                 snapshot_entity_time: self.save,
                 replay_event_time: self.replay,
                 double_apply_ratio: self.bug.0,
-                trusts_any: self.trusts == Trusts::Any,
+                trusts_any: self.trusts == TrustedSnapshots::Any,
             })),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
@@ -176,7 +176,7 @@ impl NodeKind for Projection {
                 batch_size: self.batch,
                 timeout: self.timeout,
                 apply_time: self.apply.sampler(),
-                is_volatile: self.keeps == Keeps::Memory,
+                is_volatile: self.keeps == ProjectionStorage::Memory,
                 checkpoint_at: self.checkpoint.map(|offset| Instant(offset.0)),
             })),
             ..NodeSettings::default()

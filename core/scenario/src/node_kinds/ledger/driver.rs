@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_engine::driver::{
     Driver, MachineSettings, Outgoing, Relay, Runtime, TaskId, TimerKey, begin_sync,

@@ -3,7 +3,6 @@
 mod driver;
 pub(super) mod observer;
 pub mod params;
-#[doc(hidden)]
 pub(crate) mod plan;
 mod states;
 

@@ -4,7 +4,7 @@ mod money;
 
 pub(in crate::node_kinds) use money::money_conserved;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::join_names;
 use netsplit_base::summary::{Evidence, Polarity};
 use netsplit_base::time::{Instant, Span};

@@ -26,7 +26,7 @@ node! {
         refuse: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger
         /// publishes no events.
-        tells: Option<Tells> = None, @fixed;
+        tells: Option<LedgerEvents> = None, @fixed;
         /// Time that the ledger takes to process one event.
         work: Distribution = Distribution::Constant(Span::from_millis(5));
         /// Time to flush the ledger's changes to disk (fsync). Changes that arrive during one fsync are flushed together by the next
@@ -69,7 +69,7 @@ choices! {
 
 declare! {
     /// Events that a ledger publishes through a transactional outbox.
-    pub struct Tells {
+    pub struct LedgerEvents {
         /// The broker to which the ledger publishes its events.
         to: String, @fixed;
         /// Topic to which the ledger publishes an event for each reservation. By default, the ledger does not publish reservations.

@@ -11,7 +11,7 @@ use netsplit_engine::vocabulary::RequestKind;
 use netsplit_machines::events::{self, Change, Transition};
 
 use super::driver::LedgerDriver;
-use super::params::{Effect, Ledger, Rule, Tells};
+use super::params::{Effect, Ledger, LedgerEvents, Rule};
 use super::states::{StateMachine, check_name};
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 
@@ -37,7 +37,7 @@ pub struct Settings {
     pub(super) poll_interval: Span,
 }
 
-impl Tells {
+impl LedgerEvents {
     /// The changes that are published, each with its topic.
     fn topics(&self) -> impl Iterator<Item = (Change, &str)> {
         let topics = [
@@ -126,7 +126,7 @@ impl NodeKind for Ledger {
     }
 
     fn publishes(&self) -> Vec<&str> {
-        let topics = self.tells.iter().flat_map(Tells::topics);
+        let topics = self.tells.iter().flat_map(LedgerEvents::topics);
         topics.map(|(_, topic)| topic).collect()
     }
 

@@ -1,6 +1,6 @@
 //! The driver of a rate limit service: it admits, delays or rejects requests.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::packet::{Packet, Request};

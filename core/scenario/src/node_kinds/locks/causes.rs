@@ -1,6 +1,6 @@
 //! The causes of lock waits and expired leases.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Span;
 use netsplit_engine::observer::{EvaluationContext, quantiles};
 use netsplit_engine::recording::Observation;

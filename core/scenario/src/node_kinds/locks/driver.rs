@@ -1,6 +1,6 @@
 //! The driver of a lock service: grants, waiters and lease expiry.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::replicated_log::{self, Cursor, LeadershipChange, ReplicatedLog};
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};

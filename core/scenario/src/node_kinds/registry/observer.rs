@@ -1,6 +1,6 @@
 //! Registry metrics: how long dead instances stay listed, and the requests sent to them.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::summary::Polarity;
 use netsplit_base::time::Instant;

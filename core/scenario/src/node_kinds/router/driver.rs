@@ -3,7 +3,7 @@
 mod cross_shard;
 mod replicas;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{
     Driver, FanOut, MachineSettings, OutboundCall, Runtime, TaskId, TimerKey, begin_sync,

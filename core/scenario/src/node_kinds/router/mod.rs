@@ -14,10 +14,9 @@
 //! need only compare-and-set.
 
 mod driver;
-pub(crate) mod observer;
+pub mod observer;
 pub mod params;
 mod plan;
-#[doc(hidden)]
 pub(crate) mod settings;
 mod timer;
 mod transactions;

@@ -1,12 +1,11 @@
 //! Router metrics and verdicts: key and load distribution, migrations and data placement.
 
-#[doc(hidden)]
-pub(crate) mod cross_shard;
+pub mod cross_shard;
 mod guarantees;
 mod residency;
 mod table;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};

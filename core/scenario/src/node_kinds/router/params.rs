@@ -20,7 +20,7 @@ node! {
         /// key ranges.
         active: Option<u32> = None, in 1.0..=50.0;
         /// Partitioning strategy: how keys are assigned to shards.
-        by: Division = Division::Ring;
+        by: Partitioning = Partitioning::Ring;
         /// Virtual nodes per shard on the hash ring. More virtual nodes spread the keys more evenly over the shards.
         points: u32 = 100, in 1.0..=1000.0;
         /// Consistent hashing with bounded loads: the maximum number of keys on one shard, as a multiple of the mean per shard.
@@ -63,7 +63,7 @@ node! {
 
 choices! {
     /// Partitioning strategy: how keys are assigned to shards.
-    pub enum Division {
+    pub enum Partitioning {
         /// Modulo hashing: a key's shard is the key modulo the number of shards. With modulo hashing, adding or removing a shard moves
         /// most keys.
         Modulo = "modulo",

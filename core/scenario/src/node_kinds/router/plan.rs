@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::collect_map;
+use netsplit_base::collections::collect_map;
 use netsplit_base::params::{Issues, Path, shorten, unknown};
 use netsplit_base::topology::Subtitle;
 use netsplit_base::unit::Unit;
@@ -10,10 +10,10 @@ use netsplit_engine::driver::FanOut;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
 
-use super::params::{Division, Router};
+use super::params::{Partitioning, Router};
 use super::settings::{RouterSettings, region};
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
-use crate::scenario::Deed;
+use crate::scenario::RequestOperation;
 
 /// The maximum number of shards of a router.
 const MAX_SHARDS: usize = 50;
@@ -36,10 +36,10 @@ impl NodeKind for Router {
 
     fn detail(&self, processes: Option<String>) -> Subtitle {
         let strategy = match self.by {
-            Division::Modulo => "modulo hashing",
-            Division::Ring => "hash ring",
-            Division::Range => "key ranges",
-            Division::Region => "regional ring",
+            Partitioning::Modulo => "modulo hashing",
+            Partitioning::Ring => "hash ring",
+            Partitioning::Range => "key ranges",
+            Partitioning::Region => "regional ring",
         };
         // The number of shards in use can change during the run.
         let prefix = if self.active_shard_count() < self.shards.len() { "up to " } else { "" };
@@ -74,7 +74,7 @@ impl NodeKind for Router {
             self.check_key_distance(path, issues);
             self.check_supports_cas(site, &path.child("shards"), issues);
         }
-        if self.by == Division::Region && issues.is_empty() && !self.has_local_shard(site) {
+        if self.by == Partitioning::Region && issues.is_empty() && !self.has_local_shard(site) {
             let home_region = shorten(self.region());
             let problem = format!(
                 "expected at least one active shard in the router's region, {home_region}, found none"
@@ -90,7 +90,7 @@ impl NodeKind for Router {
             Program::of(vec![Op::Pass { routes, reach }])
         };
         let scatter_gathers = self.everywhere.iter().map(|name| (name, FanOut::All));
-        let scan_reach = if self.by == Division::Range { FanOut::One } else { FanOut::All };
+        let scan_reach = if self.by == Partitioning::Range { FanOut::One } else { FanOut::All };
         let range_scans = self.neighbours.iter().map(|name| (name, scan_reach));
         let transactions = self.pairs.iter().map(|name| (name, FanOut::Two));
         let types = scatter_gathers.chain(range_scans).chain(transactions);
@@ -129,7 +129,7 @@ impl Router {
             issues.add(&path.child("replicas"), problem);
         }
         let mut regions = self.zones().iter().map(|zone| region(zone));
-        if self.by == Division::Region
+        if self.by == Partitioning::Region
             && let Some(other) = regions.find(|other| *other != self.region())
         {
             let home = shorten(self.region());
@@ -142,7 +142,7 @@ impl Router {
     }
 
     fn has_split_points(&self) -> bool {
-        self.by == Division::Range && !self.borders.is_empty()
+        self.by == Partitioning::Range && !self.borders.is_empty()
     }
 
     fn check_shards(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
@@ -264,7 +264,7 @@ fn check_types(site: NodeContext<'_>, names: &[String], path: &Path, issues: &mu
 fn check_read_only(site: NodeContext<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
     let is_write = |name: &&String| {
-        types.get(*name).is_some_and(|request_type| request_type.does != Deed::Read)
+        types.get(*name).is_some_and(|request_type| request_type.does != RequestOperation::Read)
     };
     for name in names.iter().filter(is_write) {
         let type_name = shorten(name);

@@ -9,7 +9,7 @@ use netsplit_engine::plan::{Plan, Shape};
 use netsplit_machines::traffic::Placement;
 
 use super::driver::RouterDriver;
-use super::params::{Division, Router};
+use super::params::{Partitioning, Router};
 
 /// The resolved settings of a router.
 #[derive(Clone, PartialEq, Debug)]
@@ -26,7 +26,9 @@ pub struct RouterSettings {
     pub(super) key_transfer_time: Span,
     /// Distance between the keys of a transaction, if there are transactions.
     key_distance: Option<u32>,
-    pub by: Division,
+    /// How keys are assigned to shards.
+    pub by: Partitioning,
+    /// The number of virtual nodes of each shard.
     pub points: u32,
     load_bound: Option<f64>,
     split_points: Vec<u32>,
@@ -37,7 +39,7 @@ impl RouterSettings {
     pub fn new(shape: &Shape, node_index: u16, node: &Router) -> Self {
         let shards = node.shards.iter();
         let routes: Vec<_> = shards.filter_map(|shard| shape.route(node_index, shard)).collect();
-        let allows_any_region = node.by != Division::Region;
+        let allows_any_region = node.by != Partitioning::Region;
         let Rate(migration_rate) = node.pace;
         let transfer_time = |Bytes(rate)| Span::from_secs(node.key_size.0 as f64 / rate as f64);
         let gets_keys = |route: &u16| allows_any_region || is_within_region(shape, *route);
@@ -66,16 +68,16 @@ impl RouterSettings {
     }
 
     /// The salt of a router's ring, from the random draws that its replicas share.
-    pub fn salt(draw: impl FnOnce(Purpose, DrawKey) -> Draw) -> u64 {
+    pub(crate) fn salt(draw: impl FnOnce(Purpose, DrawKey) -> Draw) -> u64 {
         u64::from(draw(Purpose::Placement, DrawKey::ordinal(0)).below(u32::MAX))
     }
 
     /// The shard of each key. `salt` determines the positions on the hash ring.
     pub fn places(&self, salt: u64) -> Vec<u16> {
         let placement = match self.by {
-            Division::Modulo => Placement::Modulo,
-            Division::Range => Placement::Ranges(self.split_points.clone()),
-            Division::Ring | Division::Region => {
+            Partitioning::Modulo => Placement::Modulo,
+            Partitioning::Range => Placement::Ranges(self.split_points.clone()),
+            Partitioning::Ring | Partitioning::Region => {
                 Placement::Ring { points: self.points, bound: self.load_bound, salt }
             }
         };

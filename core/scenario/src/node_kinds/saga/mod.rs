@@ -14,7 +14,3 @@ pub mod params;
 mod plan;
 pub(super) mod settings;
 mod steps;
-
-pub use netsplit_engine::protocols::saga::{
-    OrchestratorSettings, ParticipantSettings, SagaStepPlan,
-};

@@ -3,7 +3,7 @@
 use netsplit_base::params::{Param, Ratio, choices, declare, one_entry};
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
-pub use netsplit_engine::protocols::saga::BalanceChange;
+use netsplit_engine::protocols::saga::BalanceChange;
 
 use crate::node_kinds::shared::node;
 
@@ -152,7 +152,7 @@ choices! {
 
 impl Protocol {
     /// True if participants exchange messages directly with each other in this protocol.
-    pub fn has_peers(self) -> bool {
+    pub(crate) fn has_peers(self) -> bool {
         matches!(self, Self::ThreePhase | Self::Cooperative)
     }
 }

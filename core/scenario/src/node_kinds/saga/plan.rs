@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Issues, Path, counted, join_names, shorten, unknown};
 use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::replicated_log;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
-use netsplit_engine::protocols::saga::RemoteLog;
+use netsplit_engine::protocols::saga::{BalanceChange, RemoteLog};
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::transactions::saga::SagaSettings;
 
-use super::params::{BalanceChange, Orchestrator, Participant, Protocol, SagaStep};
+use super::params::{Orchestrator, Participant, Protocol, SagaStep};
 use super::settings;
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::node_kinds::two_phase::{self, CoordinatorSettings};

@@ -1,6 +1,6 @@
 //! Validates and resolves the steps of an orchestrator that call services and databases.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Notice;

@@ -1,9 +1,9 @@
 //! Validates the declared `effects` of a service, and resolves them for the saga check.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Issues, Path, unknown};
-use netsplit_engine::internal::ServiceHandlers;
 use netsplit_engine::plan::Notice;
+use netsplit_engine::plan::service_handlers::ServiceHandlers;
 
 use super::params::Service;
 use crate::node_kinds::contract::NodeContext;

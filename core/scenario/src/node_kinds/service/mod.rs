@@ -7,8 +7,7 @@ mod deployment;
 pub(crate) mod effects;
 mod handlers;
 pub(crate) mod lifecycle;
-#[doc(hidden)]
-pub(crate) mod observer;
+pub mod observer;
 pub mod params;
 mod plan;
 mod registration;

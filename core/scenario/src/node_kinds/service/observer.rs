@@ -99,10 +99,13 @@ const METRICS: [MetricDefinition; 4] = [
 /// One startup of a process, including its restarts.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Start {
+    /// The index of the process.
     pub process: u32,
+    /// The start time.
     pub begun: Instant,
     /// The times at which a failed probe restarted the process.
     pub given_up: Vec<Instant>,
+    /// The time at which the process became ready, if it did.
     pub ready: Option<Instant>,
     /// True if the process was stopped for another reason before it was ready.
     pub is_broken_off: bool,
@@ -111,6 +114,7 @@ pub struct Start {
 /// The starts of all processes, in the order in which they began.
 #[derive(Default)]
 pub struct Starts {
+    /// Every start.
     pub all: Vec<Start>,
     /// The number of processes that are ready at the end of the run.
     pub serving: usize,

@@ -28,7 +28,7 @@ node! {
         /// Out-of-memory (OOM) kill: a replica crashes and restarts when its number of running and queued requests exceeds a limit. Off if omitted.
         out_of_memory: Option<OutOfMemory> = None;
         /// Contention: a replica's processing time per request grows with the number of concurrent requests. Off if omitted.
-        strain: Option<Strain> = None;
+        strain: Option<Contention> = None;
         /// Warm-up: a newly started replica processes requests more slowly at first, for example because its caches are cold. Off if
         /// omitted.
         warm_up: Option<WarmUp> = None;
@@ -56,7 +56,7 @@ node! {
         /// name.
         handlers: BTreeMap<String, Vec<Step>> = default_handlers();
         /// Service registration: each replica sends periodic heartbeats to stay in a service registry or in a broker's consumer group. Off if omitted.
-        registers: Option<Registers> = None, @fixed;
+        registers: Option<SelfRegistration> = None, @fixed;
     }
     shared {
         /// A request keeps its thread while it waits for a downstream call to return.
@@ -115,7 +115,7 @@ declare! {
 
 declare! {
     /// Contention: service time grows with the number of concurrent requests in a replica.
-    pub struct Strain {
+    pub struct Contention {
         /// Linear slowdown: the fraction by which each additional concurrent request increases a replica's processing time.
         linear: f64 = 0.02, in 0.0..=100.0;
         /// Quadratic slowdown (coherence cost): with n other concurrent requests, a request's processing time grows by the fraction
@@ -136,7 +136,7 @@ declare! {
 
 declare! {
     /// Each replica sends heartbeats to a service registry or a broker.
-    pub struct Registers {
+    pub struct SelfRegistration {
         /// The service registry or broker to which each replica sends heartbeats.
         at: String, @fixed;
         /// Interval between the heartbeats that each replica sends.

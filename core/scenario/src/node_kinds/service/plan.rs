@@ -4,7 +4,7 @@ use crate::node_kinds::compile::compile;
 use crate::scenario::phrase::{Phrase, Role};
 use std::collections::BTreeMap;
 
-use netsplit_base::internal::collect_map;
+use netsplit_base::collections::collect_map;
 use netsplit_base::params::{Issues, Path, Ratio};
 use netsplit_base::time::Span;
 use netsplit_base::topology::Subtitle;
@@ -20,7 +20,7 @@ use super::{
 };
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver, slots};
 use crate::node_kinds::{endpoints, health};
-use crate::scenario::{Deed, RequestType, Step};
+use crate::scenario::{RequestOperation, RequestType, Step};
 
 impl Service {
     fn check_probes(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
@@ -198,7 +198,7 @@ impl NodeKind for Service {
         let types = resolver.scenario.requests.iter();
         let types = types.filter_map(|(name, request_type)| {
             let steps = self.steps_of_type(name, request_type)?;
-            let is_write = request_type.does == Deed::Write;
+            let is_write = request_type.does == RequestOperation::Write;
             Some((resolver.kind_of(name), compile(resolver, &steps, is_write)))
         });
         let topics = resolver.shape.topics.iter();

@@ -12,7 +12,7 @@ use netsplit_engine::plan::Notice;
 use netsplit_engine::vocabulary::{Observed, Outcome, Verb};
 use netsplit_machines::detection::MemberStatus;
 
-use super::params::Registers;
+use super::params::SelfRegistration;
 use crate::node_kinds::contract::{NodeContext, Resolver};
 use crate::scenario::Kind;
 
@@ -30,7 +30,12 @@ struct Registration {
 }
 
 /// Reports a target that is neither a registry nor a broker with consumer groups.
-pub(super) fn check(params: &Registers, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
+pub(super) fn check(
+    params: &SelfRegistration,
+    site: NodeContext<'_>,
+    path: &Path,
+    issues: &mut Issues,
+) {
     if !site.traits_of(&params.at).is_some_and(|traits| traits.is_registry || traits.has_groups) {
         let target = shorten(&params.at);
         let problem =
@@ -41,7 +46,7 @@ pub(super) fn check(params: &Registers, site: NodeContext<'_>, path: &Path, issu
 
 /// Warns if a healthy consumer's session expires between two heartbeats. `path` is the service's path.
 pub(super) fn session_expiry_notice(
-    params: &Registers,
+    params: &SelfRegistration,
     site: NodeContext<'_>,
     path: &Path,
 ) -> Option<Notice> {
@@ -63,7 +68,7 @@ pub(super) fn session_expiry_notice(
 
 /// The settings of the heartbeat driver, if the service registers.
 pub(super) fn heartbeat_settings(
-    params: Option<&Registers>,
+    params: Option<&SelfRegistration>,
     resolver: &Resolver<'_>,
 ) -> Option<Arc<dyn MachineSettings>> {
     let params = params?;

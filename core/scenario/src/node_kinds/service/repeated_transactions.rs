@@ -1,6 +1,6 @@
 //! Warns about handlers that run a transaction several times at a database that deduplicates it.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::{Path, shorten};
 use netsplit_engine::plan::Notice;
 

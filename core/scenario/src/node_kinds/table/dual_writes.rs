@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::{Observed, RequestKind};

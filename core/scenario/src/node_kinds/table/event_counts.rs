@@ -1,9 +1,9 @@
 //! Compares each request's event count with its write count. A request that writes to several outboxes is expected to have several events.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_engine::internal::writer_of;
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::{Observed, RequestKind};
+use netsplit_engine::write_values::writer_of;
 use netsplit_machines::events::EventChange;
 
 use super::rows::lost_commit_counts;

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use netsplit_base::internal::SortedMap;
-use netsplit_engine::internal::transaction_writes;
+use netsplit_base::collections::SortedMap;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Op, Plan, Program};
+use netsplit_engine::simulation::call::accesses::transaction_writes;
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use crate::node_kinds::broker::subscriber_routes;

@@ -1,16 +1,16 @@
 //! Outbox delay: the time from the commit of a row until a broker stores its event.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::Polarity;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{
     Derived, DisplayPriority, EvaluationContext, MetricDefinition, TimeAxis, levels, no_note,
     quantiles,
 };
 use netsplit_engine::vocabulary::{Observed, RequestKind};
+use netsplit_engine::write_values::writer_of;
 use netsplit_machines::events::EventChange;
 
 use crate::censoring::censoring_time;

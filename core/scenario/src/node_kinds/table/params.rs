@@ -38,7 +38,7 @@ declare! {
         poll: Span = Span::from_millis(100), in 0.000_1..=3600.0;
         /// Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox
         /// relay polls the outbox table.
-        capture: Option<Capture> = None, @fixed;
+        capture: Option<ChangeDataCapture> = None, @fixed;
         /// Number of relays that poll the outbox without claiming its rows, as when every replica of a service runs a poller. Each
         /// publishes every row that is not yet marked as published. Write 1 if the pollers claim rows, as with `FOR UPDATE SKIP LOCKED`.
         /// If omitted, one relay is assumed.
@@ -49,7 +49,7 @@ declare! {
 declare! {
     /// Change data capture (CDC). The relay receives each transaction as soon as it is durable, and checkpoints its log
     /// position periodically.
-    pub struct Capture {
+    pub struct ChangeDataCapture {
         /// Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay
         /// republishes every event since its last checkpoint.
         checkpoint: u32 = 100, in 1.0..=1_000_000.0;

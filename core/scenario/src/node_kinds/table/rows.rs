@@ -1,12 +1,13 @@
 //! The rows that each request has committed, in any kind of database, and that survive the run.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::internal::{applied_writes, writer_of};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::accesses::applied_writes;
 use netsplit_engine::vocabulary::{Observed, TransactionChange, Verb};
+use netsplit_engine::write_values::writer_of;
 
 use crate::node_kinds::database::{nodes_with_rows, surviving_writes};
 use crate::stores::duplicates::has_version;

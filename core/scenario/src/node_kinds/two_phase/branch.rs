@@ -1,6 +1,6 @@
 //! The 2PC code that `participant` and `database` nodes share: responses to coordinators, and observations of a branch's state.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_engine::driver::Runtime;
 use netsplit_engine::protocols::saga::commands::Sender;
 use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed};

@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::machine::Output;
 use netsplit_engine::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::internal::BranchAccess;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::PreparedTransaction;
 use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::protocols::saga::commands::PendingCommands;
 use netsplit_engine::protocols::saga::keyed_timers::KeyedTimers;
 use netsplit_engine::protocols::saga::log::{Archive, LogEvent, TransactionLog};
+use netsplit_engine::recording::accesses::BranchAccess;
 use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, Outcome, ReportName};
 use netsplit_machines::transactions::saga::Command;
 use netsplit_machines::transactions::two_phase::{

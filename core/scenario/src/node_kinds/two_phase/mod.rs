@@ -18,11 +18,10 @@
 
 pub(super) mod branch;
 mod coordinator;
-pub(crate) mod observer;
+pub mod observer;
 mod participant;
 mod routing;
-#[doc(hidden)]
-pub(crate) mod settings;
+pub mod settings;
 
 pub(super) use observer::{TRANSACTIONS, check_money_conserved, has_transfers, requests_in_doubt};
 pub(crate) use settings::CoordinatorSettings;

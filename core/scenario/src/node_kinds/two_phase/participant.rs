@@ -2,11 +2,11 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
+use netsplit_engine::driver::operation_keys::with_random_key;
 use netsplit_engine::driver::{Driver, MachineSettings, OutboundCall, Runtime, TaskId, TimerKey};
-use netsplit_engine::internal::with_random_key;
 use netsplit_engine::kernel::Disk;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;

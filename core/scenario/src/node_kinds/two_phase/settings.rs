@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::mix64;
 use netsplit_engine::driver::{Address, Driver, MachineSettings};
 use netsplit_engine::packet::Request;
@@ -16,7 +16,6 @@ use super::coordinator::CoordinatorDriver;
 use super::participant::ParticipantDriver;
 use super::routing::{ShardRouting, step_route_and_key};
 use crate::node_kinds::contract::Resolver;
-use crate::node_kinds::saga;
 use crate::node_kinds::saga::params::{Orchestrator, Participant, Protocol, SagaStep};
 use crate::node_kinds::saga::settings::{command_plan, participant_settings};
 
@@ -47,7 +46,7 @@ pub struct CoordinatorSettings {
 pub(in crate::node_kinds) struct ParticipantSettings {
     pub(super) timeouts: Timeouts,
     /// Accounts, refusals and service time, as in a saga.
-    pub(super) base: saga::ParticipantSettings,
+    pub(super) base: netsplit_engine::protocols::saga::ParticipantSettings,
     /// The route to the service that the participant calls before voting.
     pub(super) service_route: Option<u16>,
     /// The route to the store that holds the participant's log.
@@ -62,6 +61,7 @@ pub(super) fn timeouts(node: &Orchestrator) -> Timeouts {
 }
 
 impl CoordinatorSettings {
+    /// Resolves the settings of a coordinator node.
     pub fn new(resolver: &Resolver<'_>, node: &Orchestrator) -> Self {
         let parts = node.steps.iter();
         let shard = |name: &String| command_plan(resolver, &SagaStep::Action(name.clone()));

@@ -1,7 +1,6 @@
 //! Circuit breakers: a caller stops calling a callee that keeps failing, see [`netsplit_machines::resilience::CircuitBreaker`].
 
-#[doc(hidden)]
-pub(crate) mod observer;
+pub mod observer;
 pub mod params;
 
 use std::sync::Arc;
@@ -13,7 +12,7 @@ use netsplit_machines::resilience::{
 };
 
 use crate::scenario::Call;
-use params::{Breaker, Counted};
+use params::{Breaker, BreakerUnit};
 
 /// The circuit breaker of a call, if it is enabled.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
@@ -24,7 +23,7 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
 /// True if the breaker of a call wraps its retries.
 pub(crate) fn wraps_retries(call: &Call) -> bool {
     let breaker = call.breaker.as_ref();
-    breaker.is_some_and(|breaker| breaker.counts == Counted::Calls)
+    breaker.is_some_and(|breaker| breaker.counts == BreakerUnit::Calls)
 }
 
 /// Reports a slow call rate threshold without a slow call threshold.

@@ -14,7 +14,7 @@ declare! {
         /// of counting consecutive failures.
         rate: Option<FailureRate> = None;
         /// Whether the circuit breaker counts every attempt, including retries, or only the final outcome of each call.
-        counts: Counted = Counted::Attempts, @fixed;
+        counts: BreakerUnit = BreakerUnit::Attempts, @fixed;
         /// Slow call threshold: the circuit breaker counts a call that takes longer than this as a failure, even if the call succeeds.
         /// Off if omitted.
         slow: Option<Span> = None, in 0.000_01..=3600.0;
@@ -51,7 +51,7 @@ declare! {
 
 choices! {
     /// The unit that a circuit breaker admits and counts.
-    pub enum Counted {
+    pub enum BreakerUnit {
         /// The circuit breaker counts every attempt, including retries, and blocks retries while it is open.
         Attempts = "attempts",
         /// The circuit breaker counts only the final outcome of each call, after all retries. An open breaker rejects new calls, but

@@ -8,7 +8,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::gate::{Admission, Caller, Connection, Gate, GatePermit, GateSettings, Slab};
 use netsplit_engine::packet::CallId;

@@ -1,7 +1,7 @@
 //! Connection metrics: connection attempts, refusals and open connections.
 
 use crate::cause::{Mechanism, Part};
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{

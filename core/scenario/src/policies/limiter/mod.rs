@@ -41,7 +41,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
 }
 
 /// The settings of a rate limit; `None` for adaptive limits and throttles.
-pub fn by_rate(limit: &Limit) -> Option<RateSettings> {
+pub(crate) fn by_rate(limit: &Limit) -> Option<RateSettings> {
     match Settings::of(limit) {
         Settings::Rate(settings) => Some(settings),
         Settings::Adaptive(_) | Settings::Throttle(_) => None,

@@ -1,6 +1,6 @@
 //! A rate limit for each user, like nginx's `limit_req` with the client's address as its key.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::gate::{Admission, Caller, Gate, GatePermit, GateSettings};
 use netsplit_engine::packet::CallId;

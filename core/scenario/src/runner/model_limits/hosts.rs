@@ -1,10 +1,11 @@
 //! The limits of the model of a host: its clocks, its disk and its steady speed.
 
-use netsplit_engine::internal::{has_idempotency_keys, injected_faults};
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::sliders::injected_faults;
 use netsplit_engine::plan::{Plan, PlannedFault, Slo};
 use netsplit_engine::recording::Recording;
+use netsplit_engine::write_values::has_idempotency_keys;
 
 use crate::{evaluation, node_kinds, stores};
 

@@ -8,7 +8,6 @@ mod paths;
 mod schema;
 pub(crate) mod shorthands;
 pub(crate) mod standard;
-#[doc(hidden)]
 pub(crate) mod table;
 
 use netsplit_base::params::{Issues, is_same_term, option_of};

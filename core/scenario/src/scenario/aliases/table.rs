@@ -1,12 +1,14 @@
 //! The declaration of every alias.
 
-use crate::scenario::Failed;
+use crate::scenario::FailureCondition;
 use crate::scenario::pattern::Segment::{Any, At, Unless, When};
 use crate::scenario::pattern::{CALLS, FAULTS, NODES, Pattern};
 
 /// A key and its aliases.
 pub struct Key {
+    /// The spelling in links and in stored JSON.
     pub canonical: &'static str,
+    /// The other accepted spellings.
     pub aliases: &'static [&'static str],
     /// The spelling that autocompletion and the manual show first.
     pub preferred: &'static str,
@@ -164,9 +166,9 @@ pub(super) static OPTIONS: &[(Pattern, &str, &[&str])] = &[
     (&[FAULTS, Any], "fault", &["cut"]),
     (&[FAULTS, Any, When("fault", &["chaos"])], "kinds", &["cut"]),
     (&[CALLS, Any], "balance", &["two-choices"]),
-    (&[CALLS, Any, At("retry")], "on", Failed::WORDS),
-    (&[CALLS, Any, At("retry")], "backoff_on", Failed::WORDS),
-    (&[CALLS, Any, At("eject")], "on", Failed::WORDS),
+    (&[CALLS, Any, At("retry")], "on", FailureCondition::WORDS),
+    (&[CALLS, Any, At("retry")], "backoff_on", FailureCondition::WORDS),
+    (&[CALLS, Any, At("eject")], "on", FailureCondition::WORDS),
     (&[NODES, Any, When("kind", &["router"])], "by", &["modulo", "ring", "range", "region"]),
     (&[NODES, Any, When("kind", &["cache"])], "write", &["through", "behind", "around"]),
     (&[NODES, Any, When("kind", &["orchestrator"])], "protocol", &["two-phase", "three-phase", "cooperative"]),

@@ -114,7 +114,6 @@ impl Document {
     }
 
     /// The number of seeds on which a solution is graded; `None` if the scenario is not a challenge.
-    #[doc(hidden)]
     pub fn challenge_seeds(&self) -> Option<u32> {
         Some(self.challenge()?.seeds)
     }

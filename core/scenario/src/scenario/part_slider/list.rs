@@ -2,7 +2,7 @@
 
 use std::slice::from_ref;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use serde_json::Value;
 
 use super::{PartSlider, fault_values};

@@ -1,6 +1,6 @@
 //! Leaders of each store over time, and the time without one.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;

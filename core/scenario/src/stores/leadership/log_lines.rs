@@ -1,10 +1,11 @@
 //! Log lines for the role changes of replicas, and the leader's badge.
 
 use netsplit_base::panel::{Badge, Mark, Tone};
+use netsplit_base::status::Status;
 use netsplit_engine::observer::{EvaluationContext, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
-use netsplit_engine::vocabulary::{Observed, ReplicaRole, ReportName, Status};
+use netsplit_engine::vocabulary::{Observed, ReplicaRole, ReportName};
 
 /// The badge of a leader.
 pub(super) fn leader_badge(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {

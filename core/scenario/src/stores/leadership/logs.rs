@@ -3,15 +3,16 @@
 //! It shows only the tail of each log, which is found by scanning the observations backwards. Keyframes therefore need no copy of the logs.
 
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
-use netsplit_engine::vocabulary::{Observed, Status};
+use netsplit_engine::vocabulary::Observed;
 
-use super::LogEntry;
 use super::log_lines::epoch_name;
 use super::replica_log::{ReplicaLog, ReplicaLogs};
+use netsplit_engine::protocols::LogEntry;
 
 /// The maximum number of indices shown.
 const MAX_COLUMNS: u32 = 14;
@@ -67,6 +68,7 @@ pub(super) fn build_table(
 }
 
 impl Group {
+    /// Indexes the observations of the replicas that start at process `first`. `term` is the protocol's word for a term.
     pub fn new(recording: &Recording, first: u32, replicas: u32, term: &'static str) -> Self {
         let mut group = Self {
             first_process: first,

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use crate::stores::is_acknowledged_write;
 use crate::stores::wipes::Wipes;
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;

@@ -4,20 +4,17 @@
 //! without inspecting the state machine.
 
 mod guarantees;
-#[doc(hidden)]
-pub(crate) mod invariants;
+pub mod invariants;
 mod leaders;
 mod log_lines;
-#[doc(hidden)]
-pub(crate) mod logs;
+pub mod logs;
 mod losses;
 mod replica_log;
-pub(crate) mod vacancies;
+pub mod vacancies;
 
 pub(super) use guarantees::{check_property, first_violations};
 pub(super) use invariants::InvariantChecker;
 pub(crate) use losses::{final_log, inconclusive_during_failover, stranded_writes};
-pub use netsplit_engine::protocols::LogEntry;
 pub use replica_log::{ReplicaLog, ReplicaLogs};
 
 use netsplit_base::summary::Polarity;

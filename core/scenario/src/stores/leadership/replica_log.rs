@@ -19,7 +19,6 @@ pub struct ReplicaLog {
 impl ReplicaLog {
     /// Updates the log and role from the next recorded event. To also handle snapshot installation, which needs the other replicas'
     /// logs, use [`ReplicaLogs`].
-    #[doc(hidden)]
     pub fn take(&mut self, observed: &Observed) {
         match *observed {
             Observed::Became { role, term } => self.role = Some((role, term)),

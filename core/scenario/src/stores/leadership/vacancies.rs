@@ -1,13 +1,13 @@
 //! Splits the time without a leader by its reason.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::Sampler;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Leadership;
 use netsplit_engine::driver::replicated_log::ELECTION_TIMEOUT;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed, ReplicaRole};
 use netsplit_machines::consensus::multi_paxos;

@@ -1,6 +1,6 @@
 //! Mode `paxos`: leaderless consensus on each log entry, see [`netsplit_machines::consensus::paxos`].
 
-pub(crate) mod observer;
+pub mod observer;
 pub mod params;
 
 use std::sync::Arc;

@@ -1,6 +1,6 @@
 //! Detects runs whose results depend on a quorum variant that the scenario does not enable.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::{Capacity, Plan, PlannedFault};
 use netsplit_engine::recording::{Recording, StoreCall};

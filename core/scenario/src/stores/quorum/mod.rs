@@ -1,13 +1,13 @@
 //! Mode `quorum`: replicas without a leader, see [`netsplit_machines::replication::quorum`].
 
 pub(crate) mod limits;
-pub(crate) mod observer;
+pub mod observer;
 pub mod params;
 pub(crate) mod variants;
 
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::MachineSettings;

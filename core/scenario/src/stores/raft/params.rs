@@ -32,7 +32,7 @@ declare! {
         in_flight: u32 = 256, in 1.0..=10_000.0, @fixed;
         /// The replicas that are voting members of the Raft cluster, listed by number. By default, every replica is a voting member.
         /// Changing `members` during a run starts a Raft membership change.
-        members: Vec<Number> = Vec::new();
+        members: Vec<ReplicaNumber> = Vec::new();
         /// How Raft changes its membership: by joint consensus, by single-server changes, or by an unsafe direct switch to the new members.
         transition: Change = Change::Joint, @fixed;
         /// New members join as non-voting learners until they have almost caught up with the
@@ -63,7 +63,7 @@ declare! {
 
 choices! {
     /// A replica number.
-    pub enum Number {
+    pub enum ReplicaNumber {
         /// Replica 1.
         One = "1",
         /// Replica 2.

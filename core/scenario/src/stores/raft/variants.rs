@@ -1,12 +1,13 @@
 //! Detects runs whose results depend on a variant of Raft that is not enabled.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Span;
-use netsplit_engine::internal::{first_value, longest_disk_stall};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::recording::Recording;
+use netsplit_engine::recording::disk_stalls::longest_disk_stall;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, Verb};
+use netsplit_engine::write_values::first_value;
 use netsplit_machines::consensus::raft::ReadMode;
 
 /// With an election timeout of at least this length, sticky followers add about a second or more to a failover.

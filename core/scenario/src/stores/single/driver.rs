@@ -1,9 +1,9 @@
 //! The process of a store of mode `single`, see [`netsplit_machines::replication::SingleNode`].
 
+use netsplit_engine::driver::operation_keys::{request_key, with_random_key};
 use netsplit_engine::driver::{
     Checkpoint, Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync,
 };
-use netsplit_engine::internal::{request_key, with_random_key};
 use netsplit_engine::kernel::Disk;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload_store::PayloadHandle;

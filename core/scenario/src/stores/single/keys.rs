@@ -1,6 +1,6 @@
 //! Idempotency keys of stores and databases, see [`netsplit_machines::transactions::idempotency`].
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Runtime, TaskId};
 use netsplit_engine::vocabulary::{Observed, Outcome};

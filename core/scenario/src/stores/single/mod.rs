@@ -17,7 +17,7 @@ use params::{Durability, Idempotency, Single};
 
 /// The resolved settings of an unreplicated store.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct SingleSettings {
+pub(crate) struct SingleSettings {
     /// True if a write is acknowledged only after it is on disk.
     pub durable: bool,
     /// The idempotency key settings, if enabled.

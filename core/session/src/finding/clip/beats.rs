@@ -1,8 +1,9 @@
 //! The loop of a text with beats. Each beat plays for a few seconds, however long it lasts in the run.
 
 use netsplit_base::time::Span;
-use netsplit_replay::internal::Beat;
-use netsplit_scenario::internal::{Lesson, WrittenBeat};
+use netsplit_replay::figures::beats::Beat;
+use netsplit_scenario::scenario::beat::WrittenBeat;
+use netsplit_scenario::scenario::lesson::Lesson;
 
 use super::{Clip, ClipTiming, EXACT_SLOWDOWN};
 

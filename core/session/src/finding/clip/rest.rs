@@ -1,8 +1,11 @@
 //! The loop of a screen with a written text. It slows down at each moment that the text describes, rests there, and shows no callout about anything else.
 
 use netsplit_base::time::Instant;
-use netsplit_replay::internal::drawing::{self, Drawing, Style};
-use netsplit_replay::internal::{Beat, CauseKey, Episode, Focus, figure_for};
+use netsplit_replay::figures::beats::Beat;
+use netsplit_replay::figures::causes::CauseKey;
+use netsplit_replay::figures::cursor::Focus;
+use netsplit_replay::figures::drawing::{self, Drawing, Style};
+use netsplit_replay::figures::episode::Episode;
 use serde::{Deserialize, Serialize};
 
 use super::{Clip, ClipTiming, episode_time_range};
@@ -196,7 +199,7 @@ impl WitnessPicker<'_> {
         let query = clip.query(self.figure, clip.still, false);
         if !has_callouts {
             narration.callouts = Callouts::Hidden;
-        } else if let Some(figure) = figure_for(self.replay, &query, still) {
+        } else if let Some(figure) = self.replay.figure_for(&query, still) {
             narration.callouts = Callouts::OnTopic(Topic::of(drawing::of(&figure)), narrated);
         }
         Clip { narration: Some(narration), ..clip }

@@ -1,4 +1,4 @@
-use netsplit_analysis::experiment;
+use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
 use serde_json::json;
 
@@ -22,7 +22,7 @@ fn shop(slos: &[&str], view: &View) -> (Scorecard, Summary) {
         "faults": [{ "fault": "crash", "target": "mail", "at": "4s", "duration": "3s" }],
     }))
     .unwrap();
-    let summary = experiment::run(&document, 1).unwrap().summary;
+    let summary = runner::run(&document, 1).unwrap().summary;
     (Scorecard::of(view, &Design::of(&document, &document).unwrap(), &summary), summary)
 }
 

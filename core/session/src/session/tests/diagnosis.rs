@@ -1,13 +1,15 @@
 //! Tests of the diagnosis that a custom design opens with, and of applying its fix.
 
-use netsplit_analysis::experiment;
+use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis};
+use netsplit_analysis::diagnosis::fix::words::Remedy;
 use netsplit_analysis::guidance::Job;
-use netsplit_analysis::internal::{Answer, Diagnosis, Remedy};
 use netsplit_base::summary::CheckOutcome;
+use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
-use crate::internal::{Finding, FindingOptions, apply_fix};
+use crate::editor::controls::apply_fix;
+use crate::finding::{Finding, FindingOptions};
 
 /// A design in which one of two servers crashes, with the entries of `changes` replaced.
 fn design(changes: &[(&str, Value)]) -> Document {
@@ -35,7 +37,7 @@ fn design(changes: &[(&str, Value)]) -> Document {
 
 /// The first answer of `netsplit run`.
 fn full_answer(document: &Document, seed: u32) -> Answer {
-    let run = experiment::run(document, seed).unwrap();
+    let run = runner::run(document, seed).unwrap();
     let mut diagnosis = Diagnosis::of(&run, seed);
     let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
     diagnosis.experiment(document, (&run, seed), &run_jobs, &|| false);
@@ -53,7 +55,7 @@ fn a_design_opens_with_the_trigger_and_cause_of_the_command_line() {
         (design(&[no_faults]), &[]),
     ];
     for (seed, (document, labels)) in (4..).zip(cases) {
-        let run = experiment::run(&document, seed).unwrap();
+        let run = runner::run(&document, seed).unwrap();
         let finding = Finding::of(&document, &run, &FindingOptions::default()).unwrap();
         assert_eq!(finding.diagnosis.is_some(), !labels.is_empty());
         let parts = finding.diagnosis.map(|diagnosis| diagnosis.parts).unwrap_or_default();
@@ -71,7 +73,7 @@ fn an_applied_fix_passes_and_gets_the_first_control() {
     let rate = json!({ "name": "rate", "label": "Rate", "path": "workload.users.rate" });
     let document = design(&[("controls", json!([rate]))]);
     let fixed = apply_fix(&document, &full_answer(&document, 1).remedy.fix().unwrap().set).unwrap();
-    let summary = experiment::run(&fixed, 1).unwrap().summary;
+    let summary = runner::run(&fixed, 1).unwrap().summary;
     assert!(summary.objectives.iter().all(|slo| slo.holds == CheckOutcome::Yes));
     let path = fixed.value()["controls"][0]["path"].as_str().unwrap();
     assert_ne!(fixed.get(path), document.get(path));

@@ -1,8 +1,8 @@
 //! Tests that node positions, free text and other edits change only their own part of the document.
 
-use netsplit_analysis::experiment;
-use netsplit_model::link::Link;
+use netsplit_labs::link::Link;
 use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
@@ -81,7 +81,7 @@ fn invalid_positions_are_refused_at_their_path() {
 #[test]
 fn positions_change_no_result_and_need_no_simulation() {
     let with_moved_node = scenario_with("positions.app", json!([7, -7]));
-    let summary = |value| format!("{:?}", experiment::run(&document(value), 1).unwrap().summary);
+    let summary = |value| format!("{:?}", runner::run(&document(value), 1).unwrap().summary);
     assert_eq!(summary(&with_moved_node), summary(&minimal_scenario()));
     let mut session = Session::new();
     let invalid = scenario_with("positions.nowhere", json!([0, 0]));

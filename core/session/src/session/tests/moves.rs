@@ -1,15 +1,17 @@
 //! Tests of moves (an edit plus its run), curve points and findings.
 
-use netsplit_analysis::experiment;
-use netsplit_model::presets;
+use netsplit_labs::presets;
+use netsplit_scenario::runner;
 
 use netsplit_scenario::scenario::Document;
 
 use super::*;
-use crate::internal::{
-    CurveQuery, Finder, Finding, FindingKey, FindingOptions, FindingRequest, Move, Point,
-};
+use crate::finding::{Finder, Finding, FindingOptions};
+use crate::session::curves::Point;
 use crate::session::curves::evaluate_document;
+use crate::session::explainer::{FindingKey, FindingRequest};
+use crate::session::moves::Move;
+use crate::session::prefetch::CurveQuery;
 
 fn set_rate(rate: &str) -> EditCommand {
     EditCommand::Set("rate".to_owned(), rate.to_owned())
@@ -59,7 +61,7 @@ fn a_move_answers_with_its_design_and_its_result_together() {
     let Some(Response::Ran { run: 2, summary, .. }) = session.work(0) else {
         panic!("the result needs no more work");
     };
-    let fresh_summary = experiment::run(&lab_with_rate("30/s"), 1).unwrap().summary;
+    let fresh_summary = runner::run(&lab_with_rate("30/s"), 1).unwrap().summary;
     assert_eq!(summary.metrics, fresh_summary.metrics);
 }
 
@@ -172,7 +174,7 @@ fn a_move_takes_at_most_twelve_simulations_and_keeps_its_sentence() {
         assert!(until_finding <= 9, "{until_finding}");
         assert_eq!(total, 12);
         let [before, after] = [before, rate].map(|rate| lab_with_rate(&format!("{rate}/s")));
-        let fresh_run = experiment::run(&after, 1).unwrap();
+        let fresh_run = runner::run(&after, 1).unwrap();
         let brief =
             FindingOptions { metrics: finding.metrics.clone(), ..FindingOptions::default() };
         let fresh = Finder::default().find(&after, &fresh_run, Some(&before), &brief).unwrap();

@@ -3,6 +3,7 @@
 use netsplit_scenario::scenario::Document;
 
 use super::*;
+use netsplit_scenario::runner;
 
 fn plan(store: &RunStore, rate: &str) -> PlannedRun {
     store.plan(&Document::parse(&scenario_with_rate(rate)).unwrap(), 0).unwrap()
@@ -46,7 +47,7 @@ fn the_least_recently_used_results_are_evicted() {
 #[test]
 fn a_run_has_the_same_summary_without_its_trace() {
     for lab in ["quorum", "raft-election", "saga-orchestration"] {
-        let document = netsplit_model::presets::named(lab).unwrap().document();
+        let document = netsplit_labs::presets::named(lab).unwrap().document();
         let [untraced, traced] = [Detail::Summary, Detail::Recording].map(|detail| {
             let mut store = RunStore::default();
             let run = store.plan(&document, 1).unwrap();
@@ -68,7 +69,7 @@ fn a_recording_is_shared_if_stored_and_otherwise_leaves_the_store_alone() {
     store.advance(&unfinished, Detail::Recording, 1);
 
     assert!(Arc::ptr_eq(&store.recording(&stored, 0).unwrap().1, &recording));
-    let expected = experiment::run(&other, 0).unwrap().recording.digest();
+    let expected = runner::run(&other, 0).unwrap().recording.digest();
     assert_eq!(store.recording(&other, 0).unwrap().1.digest(), expected);
     assert!(store.simulation(&unfinished.key).is_some());
 }

@@ -2,7 +2,7 @@
 
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_replay::figures::request::call_tree::{Attempt, Call, CallTree};
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism};
 
 use super::reaches_processes;
 use crate::diagnosis::cause::conditions::{node_of, outage_delay};

@@ -2,17 +2,16 @@
 
 mod duplicates;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::Trigger;
 use netsplit_engine::recording::Observation;
+use netsplit_engine::simulation::lineage::Trigger;
 use netsplit_engine::vocabulary::{CommitmentChange, Observed, Outcome, SagaChange};
 use netsplit_machines::transactions::saga::{Effect, Phase};
 use netsplit_machines::transactions::two_phase::{BranchState, Decision};
-use netsplit_scenario::internal::CoordinatorSettings;
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Part};
+use netsplit_scenario::cause::{Cause, Delay, Harm, Mechanism, Part, Place};
+use netsplit_scenario::node_kinds::two_phase::settings::CoordinatorSettings;
 
-use super::Place;
 use super::call_tree::{Attempt, Call, CallTree};
 use super::conditions::{node_of, outage_delay};
 use super::critical_path::TracedRun;

@@ -7,17 +7,17 @@ mod barriers;
 mod story;
 mod text;
 
-use netsplit_base::internal::{SortedMap, split_metric_id};
+use netsplit_base::collections::SortedMap;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Factor, Harm, Mechanism, Witness};
-use netsplit_scenario::internal::sentence::Sentence;
+use netsplit_scenario::cause::{Cause, Factor, Harm, Mechanism, Place, Witness, words};
+use netsplit_scenario::sentence::Sentence;
 
 use super::super::critical_path::TracedRun;
 use super::super::groups::stratified_sample;
 use super::super::links::has_traced_root;
-use super::super::{Place, words};
 use super::Attribution;
 use super::harms::main_growth;
 use super::latency::{self, LatencyBand};
@@ -139,7 +139,7 @@ impl Profile {
     }
 
     /// Like [`Self::explain`], but blames none of the scenario's faults with the indices `cleared`.
-    pub fn explain_without(&self, id: &str, cleared: &[u32]) -> Option<CauseChain> {
+    pub(crate) fn explain_without(&self, id: &str, cleared: &[u32]) -> Option<CauseChain> {
         let main = self.largest_part(id, cleared)?;
         let cause = main.part.cause;
         let links_of = |id: &str| self.links.iter().find(|known| known.0 == id && known.1 == cause);

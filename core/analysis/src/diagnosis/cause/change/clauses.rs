@@ -1,10 +1,11 @@
 //! The words for one effect, with or without its cause.
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::Metric;
-use netsplit_scenario::internal::bound_prefix;
-use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
+use netsplit_scenario::cause::Harm;
+use netsplit_scenario::censoring::bound_prefix;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Quantity, Sentence};
 
 use super::evidence::{Effect, Subject};
 use super::latency::{self, LatencyBand};

@@ -1,7 +1,8 @@
 //! Joins statements, and drops lesser sentences until they fit.
 
-use netsplit_scenario::internal::cause::Mechanism;
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_scenario::cause::Mechanism;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::clauses::{attribution, cause_clause, describe_effect, quoted_values};
 use super::evidence::Effect;

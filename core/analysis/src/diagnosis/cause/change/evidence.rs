@@ -1,13 +1,13 @@
 //! Ranks the differences between paired runs, and separates real effects from noise.
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Metric, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Slo;
+use netsplit_scenario::cause::{Family, Harm};
 use netsplit_scenario::evaluation;
-use netsplit_scenario::internal::Declaration;
-use netsplit_scenario::internal::cause::{Family, Harm};
+use netsplit_scenario::results::Declaration;
 
 use crate::experiment::lower_bounds::{LowerBounds, is_mean_lower_bound};
 use crate::experiment::seeds::{Domain, Estimate, RunResults};

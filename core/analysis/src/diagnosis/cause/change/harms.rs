@@ -2,10 +2,10 @@
 
 use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Vacancy};
-use netsplit_scenario::internal::sentence::{Piece, Sentence, sentence};
+use netsplit_scenario::cause::{Cause, Delay, Harm, Mechanism, Vacancy, words};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Piece, Sentence};
 
-use super::super::words;
 use super::intensity::changed_intensity;
 use super::persistence::describe_improvement;
 use super::profile::Profile;

@@ -2,16 +2,17 @@
 
 use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism, Vacancy};
-use netsplit_scenario::internal::sentence::{HAS, IS, Sentence, sentence, verb};
+use netsplit_scenario::cause::{Delay, Harm, Mechanism, Vacancy};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{HAS, IS, Sentence, verb};
 
-use super::super::words::Site;
 use super::RunPair;
 use super::harms::failed_attempts;
 use super::network::LinkTotals;
 use super::persistence::{outage_seconds, partitions};
 use super::profile::Profile;
 use super::tally::CauseGrowth;
+use netsplit_scenario::cause::words::Site;
 
 /// The smallest factor of an intensity that is reported.
 const MIN_FACTOR: f64 = 1.1;

@@ -1,8 +1,9 @@
 //! Explains a change of latency by the component that has grown or shrunk most.
 
 use netsplit_base::sort;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness, is_latency};
-use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Witness, is_latency};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Quantity, Sentence};
 
 use super::harms::{describe_time, located_activity, main_growth, qualifier};
 use super::network::is_degraded;

@@ -1,9 +1,10 @@
 //! Finds a change of latency or availability that comes from which requests are counted, and not from any request faring worse.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::RequestKind;
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::RunPair;
 use super::latency::LatencyBand;

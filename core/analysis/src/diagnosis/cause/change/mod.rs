@@ -37,8 +37,8 @@ mod statement;
 mod study;
 mod tally;
 
-use netsplit_scenario::internal::cause::{Cause, Witness};
-use netsplit_scenario::internal::sentence::Sentence;
+use netsplit_scenario::cause::{Cause, Witness};
+use netsplit_scenario::sentence::Sentence;
 
 pub(crate) use chain::Blame;
 pub use chain::CauseChain;

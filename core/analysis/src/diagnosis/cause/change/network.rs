@@ -3,8 +3,9 @@
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Mechanism, Vacancy};
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_scenario::cause::{Mechanism, Vacancy};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::RunPair;
 use super::tally::CauseGrowth;

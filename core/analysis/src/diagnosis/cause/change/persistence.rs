@@ -5,11 +5,11 @@ use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::PlannedFault;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::replication::quorum::Regions;
-use netsplit_scenario::internal::cause::{Delay, Mechanism};
-use netsplit_scenario::internal::sentence::{Piece, Sentence, sentence};
+use netsplit_scenario::cause::{Delay, Mechanism, Place, words};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Piece, Sentence};
 
 use super::super::conditions::outage_delay;
-use super::super::{Place, words};
 use super::RunPair;
 use super::harms::failed_attempts;
 use super::profile::Profile;

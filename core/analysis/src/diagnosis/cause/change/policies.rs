@@ -3,14 +3,14 @@
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::Jitter;
 use netsplit_machines::traffic::QueueDiscipline;
-use netsplit_scenario::internal::cause::{Delay, Mechanism};
-use netsplit_scenario::internal::sentence::{Sentence, sentence, verb};
+use netsplit_scenario::cause::{Delay, Mechanism, Place};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Sentence, verb};
 
-use super::super::Place;
-use super::super::words::Site;
 use super::RunPair;
 use super::profile::Profile;
 use super::tally::CauseGrowth;
+use netsplit_scenario::cause::words::Site;
 
 /// Jitter has an effect if removing it raises the retry ratio or the peak load by this factor.
 const HERD_FACTOR: f64 = 1.2;

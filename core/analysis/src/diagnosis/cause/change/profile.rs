@@ -6,19 +6,19 @@ pub(crate) mod focus;
 
 use std::sync::Arc;
 
-use netsplit_base::internal::{SortedMap, split_metric_id};
+use netsplit_base::collections::SortedMap;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::Lineage;
 use netsplit_engine::observer::{EvaluationContext, checked_ratio};
 use netsplit_engine::plan::{Plan, ResolvedTarget, Slo};
 use netsplit_engine::recording::{Recording, RouteSeries};
+use netsplit_engine::simulation::lineage::Lineage;
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
-use netsplit_scenario::internal::cause::{Cause, Harm, Mechanism, Part, Witness};
+use netsplit_scenario::cause::{Cause, Harm, Mechanism, Part, Place, Witness};
 
-use super::super::Place;
 use super::super::attribution::awaited_calls;
 use super::super::call_tree::Outage;
 use super::super::critical_path::{Segment, TracedRun};

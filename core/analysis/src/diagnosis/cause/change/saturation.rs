@@ -2,10 +2,10 @@
 
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism};
-use netsplit_scenario::internal::sentence::{HAS, Piece, Sentence, sentence, verb};
+use netsplit_scenario::cause::{Delay, Harm, Mechanism, Place, words};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{HAS, Piece, Sentence, verb};
 
-use super::super::{Place, words};
 use super::profile::Profile;
 use super::tally::CauseGrowth;
 use super::{RunPair, Wording};

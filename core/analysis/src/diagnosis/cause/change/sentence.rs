@@ -1,9 +1,10 @@
 //! Selects the effects to report.
 
-use netsplit_base::internal::split_metric_id;
-use netsplit_scenario::internal::Declaration;
-use netsplit_scenario::internal::cause::{Family, Harm, is_latency};
-use netsplit_scenario::internal::sentence::{Names, Sentence, sentence};
+use netsplit_base::result_names::split_metric_id;
+use netsplit_scenario::cause::{Family, Harm, is_latency};
+use netsplit_scenario::results::Declaration;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Names, Sentence};
 
 use super::clauses::{cause_clause, describe_effect, representative_runs, subject_phrase};
 use super::draft::{Connective, Draft, Statement};

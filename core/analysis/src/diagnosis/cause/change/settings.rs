@@ -1,11 +1,12 @@
 //! The settings in which two designs differ, and which of them produce an effect.
 
 use netsplit_base::params::{Field, Issue};
-use netsplit_model::internal::with_sorted_sliders;
+use netsplit_labs::link::changes::with_sorted_sliders;
 use netsplit_scenario::editing::apply;
-use netsplit_scenario::internal::{
-    PartSlider, differing_sliders, fault_values, remove_sliders, standard_path,
+use netsplit_scenario::scenario::part_slider::{
+    PartSlider, differing_sliders, fault_values, remove_sliders,
 };
+use netsplit_scenario::scenario::standard_path;
 use netsplit_scenario::scenario::{Document, controls, diff};
 use serde_json::Value;
 
@@ -106,7 +107,7 @@ fn descend(path: &str, values: &[&Value], changed: &mut Vec<(String, Value)>) ->
         matches!(keys[..], ["global" | "calls"] | ["calls", _] | ["calls", _, "retry"]);
     let object_count = diff::common_length(values)
         .filter(|length| (0..*length).all(|index| new[index].is_object()));
-    if !netsplit_scenario::internal::settings::Setting::affects_run(path) {
+    if !netsplit_scenario::scenario::settings::Setting::affects_run(path) {
         Vec::new()
     } else if let Some(length) = object_count {
         let key = |index: usize| {

@@ -1,10 +1,11 @@
 //! The statement of a screen: one effect and its cause, in the fullest wording that fits.
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::Declaration;
-use netsplit_scenario::internal::cause::{Harm, Mechanism, is_latency};
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_scenario::cause::{Harm, Mechanism, is_latency};
+use netsplit_scenario::results::Declaration;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::clauses::{attribution, cause_clause, describe_direction, describe_effect};
 use super::evidence::{self, Effect, MIN_TRADE_OFF_SIZE, Subject};

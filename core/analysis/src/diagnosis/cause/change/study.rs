@@ -5,7 +5,7 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::Issues;
 use netsplit_engine::plan::Slo;
 use netsplit_scenario::scenario::Document;

@@ -1,15 +1,14 @@
 //! Sums of parts by cause. Places are named, because the other run of a comparison may have another topology.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Part};
-use netsplit_scenario::internal::sentence::Sentence;
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Part, Place};
+use netsplit_scenario::sentence::Sentence;
 
-use super::super::Place;
 use super::super::critical_path::Segment;
-use super::super::words::{Site, state};
 use super::profile::Profile;
+use netsplit_scenario::cause::words::{Site, state};
 
 /// A process is named if it accounts for at least this fraction of its node's amount.
 const DOMINANT_SHARE: f64 = 0.95;

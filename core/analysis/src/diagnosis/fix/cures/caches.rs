@@ -1,6 +1,6 @@
 //! Cures for stale entries and bursts of misses.
 
-use netsplit_scenario::internal::sentence::sentence;
+use netsplit_scenario::sentence;
 
 use super::part::{Alternatives, Node, only_if, together};
 

@@ -1,6 +1,7 @@
 //! Cures that route calls around a bad replica, or protect their caller from it.
 
-use netsplit_scenario::internal::sentence::{Quantity, sentence};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Quantity;
 use serde_json::json;
 
 use super::part::{Alternatives, Route, number, only_if, together};

@@ -2,7 +2,8 @@
 
 use netsplit_base::params::Rate;
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Quantity, Sentence};
 use serde_json::json;
 
 use super::part::{Alternatives, Node, Part, Route, number, only_if, together};

@@ -1,6 +1,7 @@
 //! Cures that give a store a guarantee of consistency or durability.
 
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::part::{Alternatives, Node, number, only_if, together};
 use super::stores::majorities;

@@ -1,6 +1,7 @@
 //! Cures for lost, repeated, reordered and late events.
 
-use netsplit_scenario::internal::sentence::{Piece, sentence};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Piece;
 use serde_json::{Value, json};
 
 use super::part::{Alternatives, Node, Part, number, only_if, together};

@@ -198,7 +198,7 @@ mod tests {
     #[test]
     fn every_related_lab_exists() {
         for super::Definition { lab, .. } in super::DEFINITIONS {
-            assert!(lab.is_empty() || netsplit_model::presets::find(lab).is_some(), "{lab}");
+            assert!(lab.is_empty() || netsplit_labs::presets::find(lab).is_some(), "{lab}");
         }
     }
 }

@@ -6,8 +6,9 @@ use std::ops::Deref;
 use netsplit_base::params::Kind;
 use netsplit_base::time::Span;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::sentence::{Fragment, Names, Piece, Quantity, Sentence, sentence};
-use netsplit_scenario::internal::value_at;
+use netsplit_scenario::scenario::value_at;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Fragment, Names, Piece, Quantity, Sentence};
 use serde_json::Value;
 
 use crate::diagnosis::fix::candidate::Change;

@@ -1,8 +1,10 @@
 //! Cures that let a node survive a fault: more replicas, or other zones or regions.
 
 use netsplit_base::time::Span;
-use netsplit_scenario::internal::sentence::{Quantity, sentence};
-use netsplit_scenario::internal::{Instance, region_title, stops_only_instance};
+use netsplit_scenario::scenario::only_instance::{Instance, stops_only_instance};
+use netsplit_scenario::scenario::phrase::region_title;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Quantity;
 use serde_json::{Value, json};
 
 use super::capacity::{has_replicated_log, scalable_replica_count, with_replicas};

@@ -2,7 +2,8 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Quantity, Sentence};
 use serde_json::{Value, json};
 
 use super::part::{Alternatives, Route, number, only_if, round_up, together};

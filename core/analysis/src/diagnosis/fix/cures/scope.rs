@@ -1,7 +1,7 @@
 //! Finds the parts of a design that a cure changes, from the place of its mechanism.
 
-use netsplit_scenario::internal::cause::Place;
-use netsplit_scenario::internal::sentence::sentence;
+use netsplit_scenario::cause::Place;
+use netsplit_scenario::sentence;
 
 use super::part::{Alternatives, Context, Node, Part, Route, together, upstream_routes};
 use super::services::has_noisy_neighbour;

@@ -2,7 +2,7 @@
 
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
-use netsplit_scenario::internal::sentence::sentence;
+use netsplit_scenario::sentence;
 use serde_json::{Value, json};
 
 use super::part::{Alternatives, Node, Part, Route, number, only_if, together};

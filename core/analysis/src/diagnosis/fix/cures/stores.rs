@@ -2,7 +2,8 @@
 
 use netsplit_base::params::Kind;
 use netsplit_base::time::Span;
-use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Quantity, Sentence};
 use serde_json::json;
 
 use super::part::{Alternatives, Node, number, only_if, round_up, together};

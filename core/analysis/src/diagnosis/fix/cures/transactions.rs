@@ -1,7 +1,7 @@
 //! Cures for repeated writes, sagas, atomic commits and locks.
 
 use netsplit_base::time::Span;
-use netsplit_scenario::internal::sentence::sentence;
+use netsplit_scenario::sentence;
 use serde_json::{Value, json};
 
 use super::part::{Alternatives, Node, only_if, together};

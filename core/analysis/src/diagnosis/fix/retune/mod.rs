@@ -9,9 +9,9 @@ mod values;
 pub(super) mod words;
 
 use netsplit_base::params::Kind;
-use netsplit_scenario::internal::cause::Cause;
-use netsplit_scenario::internal::sentence::Names;
-use netsplit_scenario::internal::settings::Tuning;
+use netsplit_scenario::cause::Cause;
+use netsplit_scenario::scenario::settings::Tuning;
+use netsplit_scenario::sentence::Names;
 
 use super::Candidate;
 use super::candidate::Change;

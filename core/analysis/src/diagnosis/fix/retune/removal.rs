@@ -1,7 +1,8 @@
 //! Finds a policy without which a check passes. That shows a cause, but is no fix, because the policy guards against something else.
 
-use netsplit_scenario::internal::sentence::{Names, Sentence, sentence};
-use netsplit_scenario::internal::settings::{Setting, Tuning};
+use netsplit_scenario::scenario::settings::{Setting, Tuning};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Names, Sentence};
 use serde_json::Value;
 
 use super::settings::way;

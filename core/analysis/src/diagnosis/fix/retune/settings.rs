@@ -3,9 +3,10 @@
 use netsplit_base::params::{Field, Param};
 use netsplit_base::summary::RouteSummary;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Place};
-use netsplit_scenario::internal::settings::{Role, Setting as Facts, Tuning};
-use netsplit_scenario::internal::{inactive_parameters_in, value_at};
+use netsplit_scenario::cause::{Cause, Place};
+use netsplit_scenario::scenario::needs::inactive_parameters_in;
+use netsplit_scenario::scenario::settings::{Role, Setting as Facts, Tuning};
+use netsplit_scenario::scenario::value_at;
 use serde_json::Value;
 
 use crate::diagnosis::fix::cures::upstream_routes;

@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Kind;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::settings::Tuning;
+use netsplit_scenario::scenario::settings::Tuning;
 use serde_json::Value;
 
 use super::settings::Setting;

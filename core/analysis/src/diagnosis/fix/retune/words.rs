@@ -3,9 +3,11 @@
 use netsplit_base::params::{Field, Kind};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::sentence::{Names, Piece, Quantity, Sentence, sentence};
-use netsplit_scenario::internal::settings::{Role, Setting as Facts, Tuning};
-use netsplit_scenario::internal::{input_text, value_at};
+use netsplit_scenario::scenario::settings::{Role, Setting as Facts, Tuning};
+use netsplit_scenario::scenario::typed::input_text;
+use netsplit_scenario::scenario::value_at;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Names, Piece, Quantity, Sentence};
 use serde_json::Value;
 
 use super::settings::Setting;

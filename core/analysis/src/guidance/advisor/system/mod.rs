@@ -4,7 +4,7 @@ mod flows;
 
 use std::collections::BTreeMap;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 
 use netsplit_base::params::{Field, Issues, Path};
 use netsplit_base::time::Span;
@@ -12,14 +12,13 @@ use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Capabilities, Op, Plan, Program, RouteSettings, Usage};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
-use netsplit_scenario::node_kinds;
 use netsplit_scenario::node_kinds::contract::{NodeContext, NodeKind};
-use netsplit_scenario::scenario::{Deed, Document, Provenance, Scenario, Step};
+use netsplit_scenario::scenario::{Document, Provenance, RequestOperation, Scenario, Step};
+use netsplit_scenario::{node_kinds, runner};
 use serde_json::{Value, json};
 
 use super::steps::{self, Operation};
 use super::words::suggests_read_only;
-use crate::experiment;
 
 /// A scenario with its plan.
 pub(crate) struct System<'a> {
@@ -57,7 +56,7 @@ pub(super) const MAX_CALL_DEPTH: usize = 16;
 
 impl<'a> System<'a> {
     pub(crate) fn new(document: &'a Document) -> Result<Self, Issues> {
-        let plan = experiment::plan(document)?;
+        let plan = runner::plan(document)?;
         let scenario = document.scenario()?;
         let mut system = Self {
             document,
@@ -308,7 +307,8 @@ impl<'a> System<'a> {
         let mut flows = self.inbound_flows(node).map(|(flow, _)| flow).peekable();
         if flows.peek().is_none() {
             let request = self.scenario.requests.get(handler);
-            return request.map_or(handler != "read", |request| request.does == Deed::Write);
+            return request
+                .map_or(handler != "read", |request| request.does == RequestOperation::Write);
         }
         let is_topic = self.plan.shape.topics.iter().any(|topic| topic == handler);
         let is_handled = |flow| self.handler_for(flow).is_some_and(|name| name == handler);

@@ -7,7 +7,7 @@
 //! When every transaction in one set precedes every transaction in another, the edges pass through an auxiliary junction node. This avoids a quadratic
 //! number of edges.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 
 use super::digraph::Digraph;
 use super::{KeyVersions, Observations, TransactionSpan, VersionRead};

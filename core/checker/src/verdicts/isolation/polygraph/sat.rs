@@ -5,7 +5,7 @@
 //!
 //! Source: Eén and Sörensson 2003, "An Extensible SAT-solver" (watched literals, first unique implication point).
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use std::ops::Not;
 
 /// A boolean variable or its negation.

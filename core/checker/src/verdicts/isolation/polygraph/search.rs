@@ -4,7 +4,7 @@
 //! suggest. It decides the order of two chains only when they overlap, so it never builds the quadratic set of all pairs. A decision that closes a
 //! cycle with known edges is ruled out permanently; other cycles cause backtracking.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 
 use super::build::{NodeLayout, Polygraph, VersionChain};
 use super::cycle::CycleRank;

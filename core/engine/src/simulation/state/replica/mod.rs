@@ -21,8 +21,9 @@ use netsplit_machines::traffic::Pod;
 use crate::kernel::ProcessCondition;
 use crate::plan::{LifecycleSettings, NodeSettings, Plan};
 use crate::simulation::event::{DeploymentEvent, Event, ProbeId, ProbeStage, ReplicaTimer};
-use crate::vocabulary::{CrashCause, DeploymentChange, Observed, Status};
+use crate::vocabulary::{CrashCause, DeploymentChange, Observed};
 use endpoint::Endpoint;
+use netsplit_base::status::Status;
 use probes::Prober;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

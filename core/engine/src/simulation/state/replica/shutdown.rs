@@ -9,7 +9,8 @@ use netsplit_machines::resilience::StartupProbe;
 
 use super::{ContainerState, Context, Effect, Phase, Replica};
 use crate::simulation::event::ReplicaTimer;
-use crate::vocabulary::{DeploymentChange, Status};
+use crate::vocabulary::DeploymentChange;
+use netsplit_base::status::Status;
 
 /// The minimum and maximum interval at which a draining process polls for in-flight requests. The interval doubles, as in Go's `http.Server.Shutdown`.
 const DRAIN_POLL_RANGE: (Span, Span) = (Span::from_millis(1), Span::from_millis(100));

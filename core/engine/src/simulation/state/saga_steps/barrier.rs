@@ -10,7 +10,7 @@
 //! otherwise            runs, unless the step is closed       runs if a transaction that it undoes has committed
 //! ```
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::RandomKey;
 
 use super::{SagaSteps, StepCall, StepState};

@@ -1,6 +1,6 @@
 //! Records the handlers of services that run for a saga step.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::RandomKey;
 use netsplit_base::time::Instant;
 

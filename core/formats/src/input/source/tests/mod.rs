@@ -2,7 +2,7 @@
 
 mod property;
 
-use netsplit_model::presets;
+use netsplit_labs::presets;
 
 use super::*;
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use fastrand::Rng;
-use netsplit_model::presets;
+use netsplit_labs::presets;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! Single-decree Paxos.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 
 /// A ballot (proposal number). It includes the proposer's index, so two proposers never use the same ballot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]

@@ -4,7 +4,7 @@ mod termination;
 
 pub use termination::{PeerMessage, TerminationMessage};
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::machine;
 
 use super::{BranchId, CoordinatorRequest, Decision, ParticipantReply, Peers, Timeouts};

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::machine;
 use netsplit_base::time::Span;
 

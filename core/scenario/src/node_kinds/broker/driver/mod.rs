@@ -5,7 +5,7 @@ mod recovery;
 
 use std::ops::Range;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::packet::{CallId, Packet, Request};

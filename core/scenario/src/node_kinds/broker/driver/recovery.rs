@@ -1,6 +1,6 @@
 //! Recovers a broker's log after a restart or an election, and records lost events.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, Runtime};
 use netsplit_engine::packet::Request;

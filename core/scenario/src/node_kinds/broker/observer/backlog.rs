@@ -1,6 +1,6 @@
 //! Looks up the events that are pending at the end of a run in the storage of their brokers.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Derived, EvaluationContext, IN_TRANSIT};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};

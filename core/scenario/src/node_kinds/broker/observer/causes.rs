@@ -1,6 +1,6 @@
 //! The causes of delayed, lost, repeated and reordered events.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;

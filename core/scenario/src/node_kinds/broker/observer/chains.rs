@@ -1,6 +1,6 @@
 //! Event chain metrics: the time to process all events that a request causes, and the number of duplicate publishes.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::summary::Polarity;
 use netsplit_base::time::{Instant, Span};

@@ -1,6 +1,6 @@
 //! Consumer group metrics: partition assignment, time without an owner, and lag per partition.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};

@@ -2,7 +2,7 @@
 //!
 //! Exactly-once means no loss and no duplicates. The checks use the events that subscribers finished processing, never the broker's own bookkeeping.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;

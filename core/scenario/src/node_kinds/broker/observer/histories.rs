@@ -1,6 +1,6 @@
 //! The delivery history of each event, rebuilt from the observations of brokers and subscribers.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, EvaluationContext, IN_TRANSIT};
 use netsplit_engine::plan::{Plan, Shape};

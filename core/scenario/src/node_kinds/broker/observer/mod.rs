@@ -14,17 +14,17 @@ pub(crate) mod topics;
 mod transforms;
 mod waits;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::injected_faults;
 use netsplit_engine::observer::{
     ChartDefinition, DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimeAxis,
     levels, no_note,
 };
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::sliders::injected_faults;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::EventChange;

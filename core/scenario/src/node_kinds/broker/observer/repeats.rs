@@ -1,10 +1,10 @@
 //! Finds repeated work that the count of finished handlers does not show.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::summary::CheckOutcome;
-use netsplit_engine::internal::Footprint;
 use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::footprint::Footprint;
 use netsplit_engine::vocabulary::RequestKind;
 use netsplit_machines::events::Rule;
 

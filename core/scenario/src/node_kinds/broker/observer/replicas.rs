@@ -3,9 +3,9 @@
 use netsplit_base::summary::Polarity;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::injected_faults;
 use netsplit_engine::observer::{DisplayPriority, EvaluationContext, MetricDefinition, no_note};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::sliders::injected_faults;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 

@@ -2,12 +2,12 @@
 //!
 //! The broker stores each copy as a new event, so only the number of commits shows that it is a copy.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Op, Plan, Program};
 use netsplit_engine::vocabulary::{Observed, RequestKind, Verb};
+use netsplit_engine::write_values::writer_of;
 
 use super::histories::DeliveryHistory;
 use crate::node_kinds::database::outboxes;

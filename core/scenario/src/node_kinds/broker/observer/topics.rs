@@ -1,6 +1,6 @@
 //! The subscriptions of a design, and the metrics of events for one topic or for all.
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::Metric;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{EvaluationContext, TimeAxis, levels, mean, quantiles};

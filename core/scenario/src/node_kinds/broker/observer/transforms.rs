@@ -3,7 +3,7 @@
 //! The check compares the durable log with the events that each handler should have published, so a subscriber may handle an event twice
 //! and still pass. A subscriber that publishes nothing must process each event once, unless it is idempotent and an outbox has sent a copy.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::{CheckOutcome, Evidence};
 use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT, VerdictDefinition};
 use netsplit_engine::plan::{Op, Plan};

@@ -209,7 +209,7 @@ fn member_state_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let count_series = |is_counted: fn(MemberState) -> bool| {
         let mut changes = vec![0_i32; time_axis.bins()];
         for cluster in &histories.0 {
-            let mut counted_members = netsplit_base::internal::SortedMap::new();
+            let mut counted_members = netsplit_base::collections::SortedMap::new();
             for (at, member, state) in &cluster.state_changes {
                 let current = i32::from(is_counted(*state));
                 let previous = counted_members.insert(*member, current).unwrap_or(0);

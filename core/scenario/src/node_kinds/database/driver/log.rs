@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use netsplit_base::random::RandomKey;
+use netsplit_engine::driver::operation_keys::{request_key, with_random_key};
 use netsplit_engine::driver::{Driver, Runtime};
-use netsplit_engine::internal::{request_key, with_random_key};
 use netsplit_engine::kernel::Disk;
 use netsplit_engine::vocabulary::Observed;
 

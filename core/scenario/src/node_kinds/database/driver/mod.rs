@@ -9,15 +9,15 @@ mod plain;
 mod replication;
 mod transactions;
 mod two_phase;
-#[doc(hidden)]
-pub(crate) mod wal;
+pub mod wal;
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::driver::{Driver, EmbeddedStore, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::internal::RelayGroup;
+use netsplit_engine::driver::{
+    Driver, EmbeddedStore, MachineSettings, RelayGroup, Runtime, TaskId, TimerKey,
+};
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
 use netsplit_engine::payload_store::PayloadHandle;

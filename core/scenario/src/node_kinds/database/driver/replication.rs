@@ -12,7 +12,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{Entity, RandomKey};
 use netsplit_engine::driver::{Driver, EmbeddedStore, Runtime, StoreReply, TaskId};
 use netsplit_engine::packet::Request;

@@ -12,7 +12,7 @@
 
 use std::rc::Rc;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Runtime, TimerKey};
 use netsplit_engine::packet::{Packet, Request};

@@ -10,12 +10,11 @@
 //! Each new primary starts a timeline at its head, as in PostgreSQL.
 
 mod checkpoint;
-#[doc(hidden)]
-pub(crate) mod timelines;
+pub mod timelines;
 
 use std::rc::Rc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Runtime;
 use netsplit_engine::packet::Request;

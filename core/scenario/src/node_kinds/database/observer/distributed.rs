@@ -1,7 +1,7 @@
 //! Checks serializability across databases. The branches of a two-phase commit are one transaction, so they can form a dependency cycle
 //! that no single database has.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::join_names;
 use netsplit_base::summary::Evidence;
 use netsplit_checker::verdicts::isolation::{self, History, Read, Transaction};

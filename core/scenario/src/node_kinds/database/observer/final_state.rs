@@ -3,7 +3,7 @@
 //! Requests arrive until the run ends, so a busy row may hold partial changes of unfinished requests. Such a row is checked in two ways: without those
 //! changes, and as of the last time that no request was in progress on it.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT};
 use netsplit_machines::transactions::database::Formula;

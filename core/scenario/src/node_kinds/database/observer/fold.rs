@@ -1,9 +1,9 @@
 //! The transactions of a run, rebuilt from observations.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::AppliedWrite;
 use netsplit_engine::observer::{Derived, EvaluationContext};
+use netsplit_engine::recording::accesses::AppliedWrite;
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::Abort;
 

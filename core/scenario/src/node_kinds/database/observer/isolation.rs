@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::capitalize;
 use netsplit_base::summary::Evidence;
 use netsplit_base::unit::Unit;

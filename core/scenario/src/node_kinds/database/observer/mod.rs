@@ -2,18 +2,15 @@
 
 mod distributed;
 mod final_state;
-#[doc(hidden)]
-pub(crate) mod fold;
-#[doc(hidden)]
-pub(crate) mod isolation;
+pub mod fold;
+pub mod isolation;
 mod log_lines;
-#[doc(hidden)]
 pub(crate) mod races;
 pub(super) mod read_skew;
 mod rules;
 mod table;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
@@ -29,6 +26,8 @@ use crate::cause::{Mechanism, Part, divide_by_total};
 use fold::{EndedTransaction, Transactions};
 pub(in crate::node_kinds) use fold::{surviving_commits, surviving_writes};
 use isolation::IsolationReports;
+
+pub use races::Race;
 
 /// The observer of databases.
 pub(in crate::node_kinds) const DATABASES: Observer = Observer {

@@ -14,19 +14,26 @@ const SEARCH_WINDOW: usize = 32;
 /// Two concurrent transactions on one row.
 #[derive(Clone, Copy, Debug)]
 pub struct Race {
+    /// How the transactions interfered.
     pub kind: RaceKind,
+    /// The time of the race.
     pub at: Instant,
     /// The request that committed second, or was aborted.
     pub request: u32,
+    /// The request of the other transaction.
     pub rival: u32,
 }
 
+/// The ways in which two transactions interfere.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RaceKind {
     /// Both transactions wrote this item, and the later one had not seen the earlier write.
     LostUpdate(u32),
+    /// Each transaction read an item that the other wrote.
     WriteSkew,
+    /// The database aborted one transaction because of the other.
     Conflict,
+    /// Each transaction waited for a lock of the other.
     Deadlock,
     /// A commit violated an invariant. `rival` then equals `request`.
     Violation,
@@ -35,11 +42,15 @@ pub enum RaceKind {
 /// A transaction that has ended.
 #[derive(Clone, Debug)]
 pub struct Access {
+    /// The end time.
     pub at: Instant,
+    /// The index of the process that ran the transaction.
     pub process: u32,
     /// The values read, as text: `checking = 100, savings = 0`.
     pub reads: String,
+    /// The values written, in the same form.
     pub writes: String,
+    /// The reason for the abort; `None` for a commit.
     pub abort: Option<Abort>,
     /// The invariant that the commit violated.
     pub violates: Option<String>,

@@ -1,6 +1,6 @@
 //! Finds the requests that read several databases in separate transactions, which the check of serializability does not relate.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_engine::observer::EvaluationContext;
 
 use super::fold::Transactions;

@@ -1,6 +1,6 @@
 //! Checks the invariants of a database after every commit.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::Evidence;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{CheckResult, EvaluationContext};

@@ -1,6 +1,6 @@
 //! A table of a database's rows at one instant, most recently written first.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{NodeTable, RunSnapshot};

@@ -1,6 +1,6 @@
 //! Checks that each entity's state matches its events, and measures replay after a restart.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::summary::{Evidence, Line, Polarity};
 use netsplit_base::time::{Instant, Span};

@@ -1,6 +1,6 @@
 //! A table of an event store's entities at one instant, each with the events behind its balance.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{NodeTable, RunSnapshot};

@@ -1,6 +1,6 @@
 //! Checks the atomicity of two-key transactions: no read sees their values before the commit, or older values after it.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -28,16 +28,22 @@ fn has_two_key_transactions(plan: &Plan) -> bool {
 /// A read of a key, by a transaction or alone.
 #[derive(Clone, Copy)]
 pub struct Read {
+    /// The id of the client request.
     pub request: u32,
+    /// The key that was read.
     pub key: u32,
+    /// The value that was returned.
     pub value: u32,
+    /// The start time.
     pub began: Instant,
+    /// The end time.
     pub ended: Instant,
 }
 
 /// The history of the keys of one router.
 #[derive(Default)]
 pub struct History {
+    /// The successful reads.
     pub reads: Vec<Read>,
     /// The commits of each key in order, each with its time and request.
     pub commits: SortedMap<u32, Vec<(Instant, u32)>>,
@@ -48,6 +54,7 @@ pub struct History {
 }
 
 impl History {
+    /// Collects the history of a router from a run.
     pub fn of(facts: &EvaluationContext<'_>, node: &NodeShape) -> Self {
         let mut history = Self::default();
         for observation in facts.observations_of(node) {
@@ -60,6 +67,7 @@ impl History {
         history
     }
 
+    /// Adds one of the router's observations.
     pub fn observe(&mut self, &Observation { at, what, .. }: &Observation) {
         if let Observed::Found { request, key, value } = what {
             self.transactions
@@ -76,6 +84,7 @@ impl History {
         }
     }
 
+    /// Adds a client's call.
     pub fn call(&mut self, call: &StoreCall) {
         let StoreCall { request, key, value, invoked: began, completed: ended, .. } = *call;
         if call.outcome == Some(Outcome::Success) {
@@ -85,7 +94,7 @@ impl History {
         }
     }
 
-    pub fn know(&mut self, key: u32, value: u32, at: Instant) {
+    pub(crate) fn know(&mut self, key: u32, value: u32, at: Instant) {
         let earliest_time = self.known.entry((key, value)).or_insert(at);
         *earliest_time = at.min(*earliest_time);
     }
@@ -104,11 +113,12 @@ impl History {
     }
 
     /// The transaction whose value a read returned before that transaction committed.
-    pub fn foreseen(&self, read: &Read) -> Option<u32> {
+    pub(crate) fn foreseen(&self, read: &Read) -> Option<u32> {
         let (request, committed_at) = *self.transactions.get(&(read.key, read.value))?;
         (read.ended < committed_at).then_some(request)
     }
 
+    /// The evidence that a read is inconsistent, if it is.
     pub fn fault(&self, read: &Read, retried_values: &SortedSet<u32>) -> Option<Evidence> {
         let stale_read = self
             .missed(read, retried_values)

@@ -1,6 +1,6 @@
 //! Sharding guarantees, and the check that each key has one owner.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;

@@ -1,17 +1,17 @@
 //! Checks data residency: no replica outside a client's region stores its writes, also after a migration.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::summary::Evidence;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::accesses;
 use netsplit_engine::observer::{CheckResult, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
+use netsplit_engine::recording::accesses::accesses;
 use netsplit_engine::vocabulary::Outcome;
 
 use super::{routers, shards};
 use crate::node_kinds::database::is_database;
-use crate::node_kinds::router::params::Division;
+use crate::node_kinds::router::params::Partitioning;
 use crate::node_kinds::router::settings::region;
 use crate::violations;
 
@@ -28,7 +28,7 @@ fn is_geo_partitioned(plan: &Plan) -> bool {
     let replicas = shards(plan).into_iter().flat_map(|shard| nodes[shard].member_processes());
     let mut regions = replicas.map(|process| region_of(plan, process));
     let first_region = regions.next();
-    routers(plan).any(|(_, router)| router.by == Division::Region)
+    routers(plan).any(|(_, router)| router.by == Partitioning::Region)
         && regions.any(|region| Some(region) != first_region)
 }
 

@@ -1,9 +1,9 @@
 //! Indexes the commits of a run by the saga step that caused them.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::accesses;
 use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::recording::accesses::accesses;
 use netsplit_engine::recording::{Recording, SagaWrite};
 use netsplit_engine::vocabulary::{Observed, Outcome, SagaChange};
 use netsplit_machines::transactions::saga::{Effect, IdempotencyKey};

@@ -12,7 +12,7 @@
 
 mod services;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_engine::observer::{EvaluationContext, IN_TRANSIT};
 use netsplit_engine::protocols::saga::pairing::Pairings;
 use netsplit_engine::protocols::saga::{BalanceChange, CallStep};

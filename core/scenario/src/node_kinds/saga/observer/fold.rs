@@ -1,6 +1,6 @@
 //! The durable state of sagas at one instant, from the logs of the orchestrator and the participants.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::{BalanceChange, SagaStepPlan};
@@ -57,7 +57,7 @@ impl Saga {
     }
 
     /// True if the saga has neither ended nor been abandoned.
-    pub fn is_under_way(&self) -> bool {
+    pub(crate) fn is_under_way(&self) -> bool {
         self.outcome().is_none() && !self.given_up
     }
 

@@ -51,6 +51,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     },
 ];
 
+/// Checks that every finished saga has the effects of all its steps, or of none.
 pub fn all_or_compensated(facts: &EvaluationContext<'_>, sagas: &[Saga]) -> CheckResult {
     let mut effects = StepEffects::of(facts);
     let finished_sagas = sagas.iter().filter(|saga| !saga.is_under_way());
@@ -105,6 +106,7 @@ fn check_money_in_all_protocols(facts: &EvaluationContext<'_>) -> CheckResult {
     worst_result.unwrap_or_else(|| CheckResult::empty("finished sagas"))
 }
 
+/// Checks that the sagas neither create nor destroy money.
 pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> CheckResult {
     let opening_balance: i64 = plan
         .nodes_with::<ParticipantSettings>()
@@ -153,6 +155,7 @@ fn is_stuck(plan: &Plan, recording: &Recording, saga: &Saga) -> bool {
     saga.given_up || saga.is_under_way() && saga.progress + max_step_time < recording.end
 }
 
+/// Checks that no saga is stuck at the end of the run.
 pub fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> CheckResult {
     let stuck_sagas: Vec<_> = sagas.iter().filter(|saga| is_stuck(plan, recording, saga)).collect();
     let in_flight = sagas.iter().filter(|saga| saga.is_under_way()).count();

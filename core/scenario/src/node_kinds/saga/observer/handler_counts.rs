@@ -1,9 +1,10 @@
 //! Enters the [pairs of handlers](super::handler_pairs) of a saga into the balance of its steps, like commits and undos.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{Footprint, HandlerRun};
 use netsplit_engine::observer::{Derived, EvaluationContext};
+use netsplit_engine::protocols::saga::footprint::Footprint;
+use netsplit_engine::recording::HandlerRun;
 use netsplit_engine::vocabulary::RequestKind;
 
 use super::Saga;

@@ -3,8 +3,9 @@
 //! A service declares such pairs under `effects`. Otherwise a handler that only a step calls pairs with one that only its compensation calls. A
 //! correct saga with a shared lookup has the same structure as one with a lost refund, so nothing else is inferred.
 
-use netsplit_engine::internal::{Footprint, ServiceHandlers};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::service_handlers::ServiceHandlers;
+use netsplit_engine::protocols::saga::footprint::Footprint;
 use netsplit_engine::protocols::saga::{CallStep, CallTarget};
 use netsplit_engine::vocabulary::RequestKind;
 

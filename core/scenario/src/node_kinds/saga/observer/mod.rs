@@ -4,8 +4,7 @@ mod balance;
 mod commits;
 mod effects;
 mod fold;
-#[doc(hidden)]
-pub(crate) mod guarantees;
+pub mod guarantees;
 mod handler_counts;
 mod handler_pairs;
 mod log_lines;
@@ -23,7 +22,7 @@ mod words;
 pub use fold::{Saga, SagaStep, sagas};
 pub(in crate::node_kinds) use reachability::separated;
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::summary::Polarity;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -39,7 +38,7 @@ use crate::cause::{Mechanism, Part, divide_by_total};
 use crate::censoring::censoring_time;
 
 /// The observer (metric, check and chart definitions) for sagas.
-pub const SAGAS: Observer = Observer {
+pub(crate) const SAGAS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &guarantees::VERDICTS,
     tables: &[table::node_table],

@@ -2,7 +2,7 @@
 //!
 //! A coordinator runs once for each client request, however often it is called. Its own verdict covers a run that did not commit.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::protocols::saga::BalanceChange;
 use netsplit_machines::transactions::saga::{IdempotencyKey, SagaOutcome};

@@ -1,6 +1,6 @@
 //! Finds the participants that an orchestrator or coordinator cannot reach when a run ends.
 
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_engine::kernel::Conditions;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::RoutePlan;

@@ -1,9 +1,9 @@
 //! Finds the saga steps that only read data, and so leave nothing to undo.
 
-use netsplit_base::internal::SortedSet;
-use netsplit_engine::internal::transaction_writes;
+use netsplit_base::collections::SortedSet;
 use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::protocols::saga::CallTarget;
+use netsplit_engine::simulation::call::accesses::transaction_writes;
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 /// True if an action reads data, and can neither write any nor publish an event, under any settings of the run.

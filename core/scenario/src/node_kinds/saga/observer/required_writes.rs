@@ -2,10 +2,10 @@
 //!
 //! A write that was never sent leaves no record, so only the plan shows that a step has completed without it.
 
-use netsplit_base::internal::SortedSet;
-use netsplit_engine::internal::transaction_writes;
+use netsplit_base::collections::SortedSet;
 use netsplit_engine::plan::{Op, Plan, Program, Settings};
 use netsplit_engine::protocols::saga::CallTarget;
+use netsplit_engine::simulation::call::accesses::transaction_writes;
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use crate::stores::holds_data;

@@ -1,8 +1,8 @@
 //! Enters the database transactions of a saga step into its balance. Only the commits that survive the run count.
 
-use netsplit_base::internal::SortedSet;
-use netsplit_engine::internal::repeats;
+use netsplit_base::collections::SortedSet;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::footprint::repeats;
 use netsplit_engine::protocols::saga::pairing::{Pairing, Procedure, Scope, Undo};
 use netsplit_engine::recording::SagaWrite;
 

@@ -1,8 +1,8 @@
 //! The effects of a saga step that do not carry its idempotency key: those of events, write-behind caches and inner coordinators.
 
-use netsplit_engine::internal::Footprint;
 use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::protocols::saga::CallStep;
+use netsplit_engine::protocols::saga::footprint::Footprint;
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use super::handler_pairs::Pair;

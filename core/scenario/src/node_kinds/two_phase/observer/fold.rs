@@ -1,6 +1,6 @@
 //! The durable state of distributed transactions at one instant.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::SagaStepPlan;
@@ -21,6 +21,7 @@ pub struct Transaction {
     pub begun: Instant,
     /// The decision, if its coordinator has made one.
     pub decision: Option<Decision>,
+    /// The branch at each participant.
     pub parts: Vec<BranchSnapshot>,
     /// The in-doubt periods of branches that were later lost.
     pub earlier: Vec<InDoubtPeriod>,
@@ -48,7 +49,7 @@ impl BranchSnapshot {
     }
 
     /// The branch's in-doubt period. If the branch has no outcome yet, the period ends at `until`.
-    pub fn doubt(&self, until: Instant) -> Option<InDoubtPeriod> {
+    pub(crate) fn doubt(&self, until: Instant) -> Option<InDoubtPeriod> {
         Some(InDoubtPeriod { since: self.promised?, until: self.end.map_or(until, |(_, at)| at) })
     }
 }
@@ -56,6 +57,7 @@ impl BranchSnapshot {
 /// An in-doubt period: from a yes vote to the decision.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct InDoubtPeriod {
+    /// The time of the vote.
     pub since: Instant,
     /// The end; [`Instant::NEVER`] if the branch is still in doubt.
     pub until: Instant,
@@ -68,7 +70,7 @@ impl Transaction {
     }
 
     /// The in-doubt periods of all branches.
-    pub fn doubts(&self) -> impl Iterator<Item = InDoubtPeriod> + '_ {
+    pub(crate) fn doubts(&self) -> impl Iterator<Item = InDoubtPeriod> + '_ {
         let parts = self.parts.iter();
         let in_doubt_periods = parts.filter_map(|part| part.doubt(Instant::NEVER));
         in_doubt_periods.chain(self.earlier.iter().copied())
@@ -91,6 +93,7 @@ impl Transaction {
         self.decision.or(presumed_abort)
     }
 
+    /// A transaction that the coordinator `process` has just begun.
     pub fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
         let parts = coordinator_settings(plan, process).map_or(&[][..], |settings| &settings.parts);
         let part = |step: &SagaStepPlan| BranchSnapshot::at(plan.participant(*step));
@@ -104,6 +107,7 @@ impl Transaction {
         }
     }
 
+    /// Records that a participant has lost its branch.
     pub fn lose(&mut self, at: Instant, part: u16) {
         if let Some(part) = self.parts.get_mut(part as usize) {
             self.earlier.extend(part.doubt(at));
@@ -112,6 +116,7 @@ impl Transaction {
         }
     }
 
+    /// Records the new state of a branch.
     pub fn take(&mut self, at: Instant, part: u16, state: BranchState) {
         let Some(part) = self.parts.get_mut(part as usize) else {
             return;

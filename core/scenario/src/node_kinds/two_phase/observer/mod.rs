@@ -1,9 +1,7 @@
 //! Atomic commit metrics and verdicts: outcomes, time in doubt and atomicity.
 
-#[doc(hidden)]
-pub(crate) mod fold;
-#[doc(hidden)]
-pub(crate) mod guarantees;
+pub mod fold;
+pub mod guarantees;
 mod in_doubt;
 mod money;
 mod table;
@@ -13,7 +11,7 @@ pub(in crate::node_kinds) use money::{check_money_conserved, has_transfers};
 
 use fold::{InDoubtPeriod, Transaction, transactions};
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::{CheckOutcome, Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;

@@ -1,7 +1,6 @@
 //! Circuit breaker observations: legal transitions, open periods and the state at an instant.
 
-#[doc(hidden)]
-pub(crate) mod rules;
+pub mod rules;
 mod timeline;
 
 use netsplit_base::frame::Row;

@@ -1,6 +1,6 @@
 //! State timelines of breakers.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;

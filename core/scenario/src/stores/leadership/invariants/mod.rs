@@ -1,12 +1,13 @@
 //! Checks the safety invariants of a replica group after each observation, and keeps the first violation of each.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::params::counted;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 
-use super::{LogEntry, ReplicaLogs};
+use super::ReplicaLogs;
+use netsplit_engine::protocols::LogEntry;
 
 /// The result of checking one safety property.
 pub struct Finding {
@@ -31,6 +32,7 @@ pub struct SafetyViolation {
 
 /// Kind of a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(missing_docs, reason = "the comment of each variant names its fields")]
 pub enum ViolationKind {
     /// Two replicas lead the same term.
     TwoLeaders { term: u32 },
@@ -104,6 +106,7 @@ impl InvariantChecker {
         checker
     }
 
+    /// Checks the next observation of the run.
     pub fn watch(&mut self, observation: &Observation) {
         let replica = observation.process.wrapping_sub(self.first_process) as usize;
         let previous_applied = self.logs.all().get(replica).map_or(0, |log| log.applied);
@@ -124,7 +127,7 @@ impl InvariantChecker {
         }
     }
 
-    pub fn elected(&mut self, at: Instant, replica: usize, term: u32) {
+    pub(crate) fn elected(&mut self, at: Instant, replica: usize, term: u32) {
         let process = self.first_process + replica as u32;
         self.elections_won += 1;
         let leader = *self.leader_by_term.entry(term).or_insert(process);
@@ -148,7 +151,7 @@ impl InvariantChecker {
     }
 
     /// Extends the prefix of a replica's log that is known to match the committed entries.
-    pub fn agree(&mut self, replica: usize) {
+    pub(crate) fn agree(&mut self, replica: usize) {
         let matching_length = &mut self.matching_lengths[replica];
         let unchecked_commits = self.committed_entries.iter().skip(*matching_length as usize);
         let entries = self.logs.all()[replica].entries.iter();
@@ -157,7 +160,7 @@ impl InvariantChecker {
             pairs.take_while(|(committed, entry)| committed.entry == **entry).count() as u32;
     }
 
-    pub fn appended(&mut self, at: Instant, replica: usize, index: u32) {
+    pub(crate) fn appended(&mut self, at: Instant, replica: usize, index: u32) {
         let process = self.first_process + replica as u32;
         let log = &self.logs.all()[replica];
         let Some(entry) = log.get(index) else { return };
@@ -177,6 +180,7 @@ impl InvariantChecker {
         }
     }
 
+    /// Checks the entries after `previous_index`, up to `index`, that a replica has applied.
     pub fn applied(&mut self, at: Instant, replica: usize, previous_index: u32, index: u32) {
         // A restarted replica applies its whole log again; the part that matches the committed entries needs no second check.
         if index > previous_index + 1 {
@@ -187,7 +191,7 @@ impl InvariantChecker {
         }
     }
 
-    pub fn check_applied_entry(&mut self, at: Instant, replica: usize, index: u32) {
+    pub(crate) fn check_applied_entry(&mut self, at: Instant, replica: usize, index: u32) {
         let process = self.first_process + replica as u32;
         let log = &self.logs.all()[replica];
         let entry = log.get(index);
@@ -216,6 +220,7 @@ impl InvariantChecker {
         }
     }
 
+    /// No term has two leaders.
     pub fn election_safety(&self) -> Finding {
         Finding {
             broken: self.two_leaders.clone(),
@@ -227,6 +232,7 @@ impl InvariantChecker {
         }
     }
 
+    /// Logs that share an entry agree up to it.
     pub fn log_matching(&self) -> Finding {
         let entries = entries_were(self.first_appends.len());
         Finding {
@@ -236,6 +242,7 @@ impl InvariantChecker {
         }
     }
 
+    /// A new leader has every committed entry.
     pub fn leader_completeness(&self) -> Finding {
         Finding {
             broken: self.completeness_violation.clone(),
@@ -247,6 +254,7 @@ impl InvariantChecker {
         }
     }
 
+    /// No two replicas apply different entries at one index.
     pub fn state_machine_safety(&self) -> Finding {
         let entries = entries_were(self.committed_entries.len());
         Finding {

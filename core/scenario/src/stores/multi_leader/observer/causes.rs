@@ -1,6 +1,6 @@
 //! The causes of conflicts, and of the updates that their resolution discards.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
 use netsplit_machines::replication::multi_leader::{Conflicts, MultiLeaderSettings};

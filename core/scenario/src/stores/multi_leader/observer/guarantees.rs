@@ -2,8 +2,8 @@
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT};
+use netsplit_engine::write_values::writer_of;
 use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
 
 use super::writes::{AcceptedWrite, AllWrites, CausalViolation, WriteHistory};

@@ -8,18 +8,18 @@ mod updates;
 mod writes;
 
 use crate::stores::is_acknowledged_write;
-use netsplit_base::internal::SortedSet;
+use netsplit_base::collections::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::injected_faults;
 use netsplit_engine::observer::{
     ChartDefinition, DisplayPriority, EvaluationContext, Loss, LossDefinition, MetricDefinition,
     Observer, TimeAxis, VerdictDefinition, checked_ratio, no_note, quantiles,
 };
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::sliders::injected_faults;
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 
 use updates::UndoneUpdates;

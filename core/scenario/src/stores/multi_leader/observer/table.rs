@@ -1,6 +1,6 @@
 //! A table of the current values at one instant, with a row per replica and a column per key.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;

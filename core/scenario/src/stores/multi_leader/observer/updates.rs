@@ -5,7 +5,7 @@
 //!
 //! Source: Burckhardt et al. 2014, "Replicated data types: specification, verification, optimality", section 3.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext};

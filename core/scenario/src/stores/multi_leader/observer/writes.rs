@@ -7,7 +7,7 @@
 //!
 //! The replicas' version vectors are not consulted: a write depends on the writes that its replica had merged.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{Derived, EvaluationContext};

@@ -1,6 +1,6 @@
 //! The Paxos instances of a store, rebuilt from observations: proposals, chosen values and the first safety violation.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed};

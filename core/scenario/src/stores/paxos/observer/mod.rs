@@ -1,6 +1,6 @@
 //! Paxos metrics and verdicts: ballots, duelling proposers and agreement.
 
-pub(crate) mod decrees;
+pub mod decrees;
 mod guarantees;
 mod log_lines;
 mod table;

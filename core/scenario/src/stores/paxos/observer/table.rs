@@ -1,6 +1,6 @@
 //! A table of promises and accepted values at one instant, with a row per process and a column per recent log entry.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;

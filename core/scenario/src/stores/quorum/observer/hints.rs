@@ -1,6 +1,6 @@
 //! Hinted handoff metrics: the number and age of the writes that spares or coordinators hold.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};

@@ -5,7 +5,7 @@
 
 use crate::stores::is_acknowledged_write;
 use crate::stores::wipes::Wipes;
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::observer::{EvaluationContext, Loss};

@@ -4,7 +4,7 @@ mod expected;
 mod hints;
 mod losses;
 mod table;
-pub(crate) mod under_replicated;
+pub mod under_replicated;
 
 pub(crate) use losses::stranded_writes;
 

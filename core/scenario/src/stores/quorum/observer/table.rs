@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;

@@ -1,13 +1,13 @@
 //! Under-replicated writes: those for which a replica has neither the write nor a newer version of its key.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::summary::{Evidence, Line};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext, IN_TRANSIT, TimeAxis};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
+use netsplit_engine::write_values::writer_of;
 use netsplit_machines::replication::quorum::Ring;
 
 /// The version of a write: its timestamp, coordinator and unique value. Replicas order writes by this tuple.

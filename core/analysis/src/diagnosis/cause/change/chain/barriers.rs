@@ -1,16 +1,15 @@
 //! The clause for the root of a chain: its state, and the safeguard whose absence lets it through.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::RouteSettings;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::words::{self, Extent};
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place, Vacancy, Witness};
-use netsplit_scenario::internal::custom_document;
-use netsplit_scenario::internal::sentence::{
-    DOES, HAS, IS, Names, Quantity, Sentence, sentence, verb,
-};
+use netsplit_scenario::assumptions::custom_document;
+use netsplit_scenario::cause::words::{self, Extent};
+use netsplit_scenario::cause::{Cause, Delay, Harm, Mechanism, Place, Vacancy, Witness};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{DOES, HAS, IS, Names, Quantity, Sentence, verb};
 
 use super::super::profile::Profile;
 use super::Link;

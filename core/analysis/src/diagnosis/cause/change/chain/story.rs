@@ -1,6 +1,7 @@
 //! Joins the clauses of a chain into at most three sentences, and leaves out what does not fit.
 
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::Sentence;
 
 use super::Blame;
 

@@ -1,14 +1,15 @@
 //! The sentences and the headline of a chain of causes. They start at the root, and end at the requests or events that suffer.
 
-use netsplit_base::internal::split_metric_id;
 use netsplit_base::params::counted;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::settings_at;
+use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::words::{self, Site, callouts};
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place, Witness};
-use netsplit_scenario::internal::sentence::{IS, Piece, Quantity, Sentence, sentence};
-use netsplit_scenario::internal::{bound_prefix, has_lower_bound};
+use netsplit_scenario::cause::words::{self, Site, callouts};
+use netsplit_scenario::cause::{Cause, Delay, Harm, Mechanism, Place, Witness};
+use netsplit_scenario::censoring::{bound_prefix, has_lower_bound};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{IS, Piece, Quantity, Sentence};
 
 use super::super::harms::{DOMINANT_RATIO, victims_phrase};
 use super::super::latency::LatencyBand;

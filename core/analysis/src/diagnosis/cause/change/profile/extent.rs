@@ -1,10 +1,10 @@
 //! Counts the replicas that a cause involves, so that its words blame neither more nor fewer.
 
+use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::ProcessSeries;
-use netsplit_engine::vocabulary::Status;
-use netsplit_scenario::internal::cause::words::{Extent, Site};
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Place, Witness};
+use netsplit_scenario::cause::words::{Extent, Site};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place, Witness};
 
 use super::super::most_common;
 use super::Profile;

@@ -2,7 +2,7 @@
 
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Vacancy, Witness};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Vacancy, Witness};
 
 use super::Profile;
 

@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use netsplit_base::internal::split_metric_id;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::Lineage;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::simulation::Progress;
+use netsplit_engine::simulation::lineage::Lineage;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::cause::Harm;
 use netsplit_scenario::runner::Run;
 
 use super::super::chain::RECOVERY_VERDICT;

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_engine::driver::Runtime;
 use netsplit_machines::transactions::two_phase::BranchId;
 

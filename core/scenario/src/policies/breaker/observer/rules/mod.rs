@@ -8,13 +8,13 @@
 
 mod account;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::Timetable;
 use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::timetable::Timetable;
 use netsplit_engine::recording::{BreakerCall, Recording};
 use netsplit_engine::vocabulary::{BreakerState, Cause, NO_REQUEST, Observed};
 use netsplit_machines::resilience::BreakerSettings;
