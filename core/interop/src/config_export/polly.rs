@@ -3,7 +3,6 @@
 use std::fmt::Display;
 
 use netsplit_base::time::Span;
-use netsplit_scenario::policies::bulkhead::params::Bulkhead;
 use netsplit_scenario::scenario::{Balance, Call, FailureCondition, Fallback, Jitter, Limit};
 
 use super::policies::{
@@ -161,7 +160,7 @@ fn strategies(policies: &CallPolicies) -> String {
         if counts_calls { (strategy, None) } else { (None, strategy) }
     };
     let (outer_bulkhead, inner_bulkhead) =
-        place(bulkhead_strategy(call), call.bulkhead.as_ref().is_some_and(Bulkhead::counts_calls));
+        place(bulkhead_strategy(call), call.bulkhead_counts_calls());
     let (outer_breaker, inner_breaker) = place(breaker_strategy(call), breaker_counts_calls(call));
     let strategies = [
         fallback_strategy(call),

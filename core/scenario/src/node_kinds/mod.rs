@@ -31,14 +31,26 @@ pub mod table;
 mod transaction_counts;
 pub mod two_phase;
 
-pub(crate) use broker::observer::{longest_wait, pending_predicate};
+pub use broker::observer::figure::index_log as index_broker;
+pub use broker::transactional::is_transactional_consumer;
+pub use cache::plan::cache_of;
+pub use database::observer::races::{Access, RaceKind, accesses, races};
+pub use event_store::observer::figure::index_log as index_event_store;
+pub use ledger::plan::Settings as LedgerSettings;
+pub use limiter::plan::limit_of;
+pub use router::settings::RouterSettings;
+pub use saga::observer::torn::{StepDefect, TornStep, torn_steps};
+pub use table::observer::torn_writes;
+pub use topics::{Subscription, subscriptions};
+
+pub(crate) use broker::observer::{longest_wait, pending_predicate, topics};
 pub(crate) use broker::{
     delivers_to_group, guards_minimum_isr, has_retention, limits_poll_interval, subscriber_routes,
 };
 pub(crate) use cache::unconfirmed_flushes;
 pub(crate) use database::{polling_relays, split_read};
 pub(crate) use router::routed_keys;
-pub(crate) use table::outbox_backlog;
+pub(crate) use table::{outbox_backlog, rows::surviving_rows};
 pub(crate) use transaction_counts::{exposed_periods, transaction_counts};
 
 use netsplit_base::params::Issues;
@@ -119,20 +131,6 @@ pub(crate) fn resolve_lifecycle(
     let monitor = monitor.filter(|_| of(node_params).has_failover_monitor());
     LifecycleSettings { monitor, ..LifecycleSettings::default() }
 }
-
-pub(crate) use broker::observer::topics;
-
-pub use broker::observer::figure::index_log as index_broker;
-pub use broker::transactional::is_transactional_consumer;
-pub use cache::plan::cache_of;
-pub use database::observer::races::{Access, RaceKind, accesses, races};
-pub use event_store::observer::figure::index_log as index_event_store;
-pub use ledger::plan::Settings as LedgerSettings;
-pub use limiter::plan::limit_of;
-pub use router::settings::RouterSettings;
-pub use saga::observer::torn::{StepDefect, TornStep, torn_steps};
-pub use table::observer::torn_writes;
-pub use topics::{Subscription, subscriptions};
 
 /// The functions that attribute the metrics of node kinds to their causes.
 pub(crate) mod parts {

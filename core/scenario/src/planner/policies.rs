@@ -1,6 +1,7 @@
 //! Call policies, resolved to the settings of their state machines.
 
 use netsplit_base::params::{Issues, Path, Ratio, shorten};
+use netsplit_base::time::Span;
 use netsplit_engine::plan::{Capabilities, DiscoverySettings, RouteSettings, Shape};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{
@@ -12,7 +13,6 @@ use super::{balancing, hosts, message_times, unused_policies};
 use crate::node_kinds;
 use crate::node_kinds::health;
 use crate::policies;
-use crate::policies::bulkhead::params::Bulkhead;
 use crate::scenario::{
     self, Call, FailureCondition, Fallback, Node, Replication, Scenario, Transport,
 };
@@ -25,10 +25,7 @@ pub(super) fn resolve(
     name: &str,
     mut call: Call,
 ) -> RouteSettings {
-    let callee = name.split_once("->").map(|(_, callee)| callee);
-    let instances = callee.and_then(|callee| shape.node(callee));
-    let instances = instances.map_or(0, |node| shape.replicas(node));
-    let callee = callee.and_then(|callee| scenario.nodes.get(callee));
+    let (callee, instances) = callee_of(scenario, shape, name);
     let replication = callee.and_then(Node::replication);
     // Callers of a store whose followers forward need no leader, unless DNS names it.
     let ignores_leader =
@@ -36,16 +33,17 @@ pub(super) fn resolve(
     let reads_from_followers = replication.is_some_and(Replication::reads_only_from_followers);
     let traits =
         callee.map_or_else(Capabilities::default, |callee| node_kinds::of(callee).traits());
+    let elects_primary = instances > 1 && callee.is_some_and(unused_policies::elects_primary);
     let has_consumer_groups = caller_has_groups(scenario, name);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
-    let limits_instances = call.bulkhead.as_ref().is_some_and(Bulkhead::is_per_instance);
+    let limits_instances = call.limits_instances();
     let has_shared_pool =
         !limits_instances && call.connections.as_ref().is_some_and(|pool| !pool.per_instance);
     let picks_instance =
         has_leader || has_consumer_groups || limits_instances || call.retry.reselect.is_some();
     policies::connections::add_implied_settings(&mut call, picks_instance);
-    let connect_timeout = (call.connections.as_ref().and_then(|pool| pool.connect_timeout))
-        .or_else(|| policies::connections::connect_timeout(&call, instances));
+    let needs_binding = has_consumer_groups || limits_instances || reads_from_followers;
+    let health_check = call.health_check.as_ref();
     let mut route = RouteSettings {
         timeout: call.timeout,
         deadline: call.deadline,
@@ -56,9 +54,7 @@ pub(super) fn resolve(
         knows_repetitions: traits.remembers_requests,
         spreads_reads: traits.spreads_reads,
         reads_from_followers,
-        has_primary: instances > 1
-            && !ignores_leader
-            && callee.is_some_and(unused_policies::elects_primary),
+        has_primary: elects_primary && !ignores_leader,
         heeds_retry_after: call.retry.retry_after,
         retry_limits: retry_limits(&call.retry),
         hedge: call.hedge.as_ref().map(hedging_settings),
@@ -71,23 +67,14 @@ pub(super) fn resolve(
         pools_per_instance: call.connections.as_ref().is_some_and(|pool| pool.per_instance),
         holds_connection: call.connections.as_ref().is_some_and(|pool| pool.hold),
         dns_ttl: call.dns.as_ref().map(|dns| dns.ttl),
-        connect_timeout,
-        binds: call.connections.is_some()
-            || has_consumer_groups
-            || limits_instances
-            || reads_from_followers,
-        health_check: call
-            .health_check
-            .as_ref()
-            .map(|check| health::health_check_settings(check, shape)),
-        shuts_down_sessions: call
-            .health_check
-            .as_ref()
-            .is_some_and(|check| check.shutdown_sessions),
+        connect_timeout: connect_timeout(&call, instances),
+        binds: call.connections.is_some() || needs_binding,
+        health_check: health_check.map(|check| health::health_check_settings(check, shape)),
+        shuts_down_sessions: health_check.is_some_and(|check| check.shutdown_sessions),
         discovery: discovery_settings(scenario, shape, name, &call),
         gates: policies::gates(&call),
         breaker_counts_calls: policies::breaker::wraps_retries(&call),
-        bulkhead_counts_calls: call.bulkhead.as_ref().is_some_and(Bulkhead::counts_calls),
+        bulkhead_counts_calls: call.bulkhead_counts_calls(),
         connect_round_trips: policies::connections::handshake_round_trips(&call),
         fallback: call.fallback == Fallback::Static,
         policy: balancing::policy(&call),
@@ -100,6 +87,19 @@ pub(super) fn resolve(
         policies::connections::use_shared_dns_pool(&mut route);
     }
     route
+}
+
+/// The callee of the call `name`, and its number of instances.
+fn callee_of<'a>(scenario: &'a Scenario, shape: &Shape, name: &str) -> (Option<&'a Node>, u32) {
+    let Some((_, callee)) = name.split_once("->") else {
+        return (None, 0);
+    };
+    (scenario.nodes.get(callee), shape.node(callee).map_or(0, |node| shape.replicas(node)))
+}
+
+fn connect_timeout(call: &Call, instances: u32) -> Option<Span> {
+    let of_pool = call.connections.as_ref().and_then(|pool| pool.connect_timeout);
+    of_pool.or_else(|| policies::connections::connect_timeout(call, instances))
 }
 
 /// True if the caller of the call `name` delivers to consumer groups.

@@ -5,7 +5,6 @@ use netsplit_engine::plan::{Notice, Plan, PlannedFault, RouteSettings};
 
 use super::balancing;
 use crate::node_kinds;
-use crate::policies::bulkhead::params::Bulkhead;
 use crate::policies::{follows_dns, per_instance_policy};
 use crate::scenario::{Document, Scenario};
 
@@ -63,11 +62,7 @@ fn split_reason(
     settings: &RouteSettings,
 ) -> (&'static str, &'static str) {
     let call = balancing::effective_call(scenario, name);
-    let limits = call
-        .bulkhead
-        .as_ref()
-        .is_some_and(Bulkhead::is_per_instance)
-        .then_some("`bulkhead.instance_permits`");
+    let limits = call.limits_instances().then_some("`bulkhead.instance_permits`");
     let policy = per_instance_policy(&call);
     if follows_dns(settings) {
         ("follower reads", ", or read from the leader only")

@@ -8,8 +8,6 @@ use netsplit_engine::plan::Plan;
 
 use crate::assumptions::custom_document;
 use crate::node_kinds;
-use crate::node_kinds::database::params::Database;
-use crate::node_kinds::table::params::Table;
 use crate::scenario::{Kind, Scenario};
 
 /// A lab has none, because it lists its own simplifications.
@@ -36,8 +34,10 @@ fn single_relay(plan: &Plan, scenario: &Scenario) -> Option<String> {
     (0..).zip(&plan.settings[0].nodes).find_map(|(node, settings)| {
         node_kinds::polling_relays(settings)?;
         let name = node_name(plan, node);
-        let (Kind::Database(Database { outbox, .. }) | Kind::Table(Table { outbox, .. })) = &scenario.nodes[name].kind else {
-            return None;
+        let outbox = match &scenario.nodes[name].kind {
+            Kind::Database(database) => &database.outbox,
+            Kind::Table(table) => &table.outbox,
+            _ => return None,
         };
         if outbox.as_ref()?.relays.is_some() {
             return None;

@@ -421,3 +421,15 @@ impl FailureCondition {
         ]
     }
 }
+
+impl Call {
+    /// True if the call has a bulkhead that treats the callee's instances separately.
+    pub(crate) fn limits_instances(&self) -> bool {
+        self.bulkhead.as_ref().is_some_and(Bulkhead::is_per_instance)
+    }
+
+    /// True if the call has a bulkhead that wraps its retries.
+    pub fn bulkhead_counts_calls(&self) -> bool {
+        self.bulkhead.as_ref().is_some_and(Bulkhead::counts_calls)
+    }
+}

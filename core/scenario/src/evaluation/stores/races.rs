@@ -22,7 +22,7 @@ use netsplit_engine::write_values::writer_of;
 use netsplit_machines::replication::multi_leader::{Conflicts, MultiLeaderSettings};
 
 use super::staleness::{has_registers, is_successful_read};
-use crate::node_kinds::table::rows::surviving_rows;
+use crate::node_kinds::surviving_rows;
 use crate::stores::is_acknowledged_write;
 
 /// The text of a warning for each kind of race that a run has.

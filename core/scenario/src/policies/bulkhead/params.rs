@@ -43,7 +43,7 @@ impl Bulkhead {
     }
 
     /// True if the bulkhead wraps the retries.
-    pub fn counts_calls(&self) -> bool {
+    pub(crate) fn counts_calls(&self) -> bool {
         self.counts == PermitHolder::Calls
     }
 }
