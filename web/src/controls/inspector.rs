@@ -17,7 +17,7 @@ use super::part::{self, PartSliders};
 use super::product_defaults::{self, ProductDefault};
 use super::state_tables;
 use crate::browser::{self, scripts};
-use crate::store::{Action, Dispatch, FieldInput, Selection};
+use crate::store::{Action, Dispatch, ErrorsMessage, FieldInput, Selection};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::lock;
 use crate::ui::shared::Shared;
@@ -286,7 +286,7 @@ fn use_product_defaults(props: &InspectorProps) -> (Shared<Vec<ProductDefault>>,
                     let message =
                         crate::browser::download::explain_tools_failure("Product defaults").await
                             + ".";
-                    dispatch.dispatch(Action::Problem(message));
+                    dispatch.dispatch(Action::Errors(ErrorsMessage::Report(message)));
                 }
             });
         },

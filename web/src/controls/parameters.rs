@@ -12,7 +12,7 @@ use super::field::{Control, set_on_click};
 use super::pin::PinSetting;
 use super::product_defaults::ProductDefault;
 use crate::browser::scripts;
-use crate::store::{Action, Dispatch, FieldInput};
+use crate::store::{Action, Dispatch, ErrorsMessage, FieldInput};
 use crate::ui::icon::Icon;
 use crate::ui::lock;
 use crate::ui::shared::Shared;
@@ -215,7 +215,7 @@ fn latency_import(form: &FormContext<'_>, state: &ControlState) -> Html {
         let dispatch = dispatch.clone();
         spawn_local(async move {
             if let Err(problem) = scripts::call_tools("loadTools", &JsValue::NULL).await {
-                dispatch.dispatch(Action::Problem(problem));
+                dispatch.dispatch(Action::Errors(ErrorsMessage::Report(problem)));
             }
         });
     };

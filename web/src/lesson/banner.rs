@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::loading;
 use crate::browser::address;
-use crate::store::{Action, Dispatch, HistoryMode, LoadError, StateHandle};
+use crate::store::{Action, Dispatch, ErrorsMessage, HistoryMode, LoadError, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 
@@ -40,7 +40,7 @@ fn Banner(props: &BannerProps) -> Html {
             if props.broken {
                 <button type="button" onclick={props.dispatch.callback(|_| Action::Rerun)}>{ "Run again" }</button>
             }
-            { icon_button(Icon::Close, "Dismiss", false, props.dispatch.callback(|_| Action::Dismiss)) }
+            { icon_button(Icon::Close, "Dismiss", false, props.dispatch.callback(|_| Action::Errors(ErrorsMessage::Dismiss))) }
         </div>
     }
 }

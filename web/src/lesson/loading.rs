@@ -15,7 +15,7 @@ use yew::Callback;
 
 use crate::browser::address;
 use crate::browser::download::fetch_text;
-use crate::store::{Action, Dispatch, HistoryMode, LoadError};
+use crate::store::{Action, Dispatch, ErrorsMessage, HistoryMode, LoadError};
 use crate::ui::shared::Shared;
 use crate::workers::session::{Report, SessionClient};
 
@@ -107,8 +107,10 @@ pub(crate) async fn open_link(
     NAVIGATION_COUNT.set(navigation_id);
     let source = fetch_source(query, fragment).await;
     if NAVIGATION_COUNT.get() == navigation_id {
-        dispatch
-            .dispatch(source.map_or_else(Action::LoadFailed, |source| Action::Open(source, mode)));
+        dispatch.dispatch(match source {
+            Ok(source) => Action::Open(source, mode),
+            Err(error) => Action::Errors(ErrorsMessage::LoadFailed(error)),
+        });
     }
 }
 

@@ -15,7 +15,7 @@ use super::dialog::ShareProps;
 use super::files::Opener;
 use super::html_file::HtmlFile;
 use crate::browser::{self, address, scripts};
-use crate::store::{Action, SavedContent};
+use crate::store::{Action, ErrorsMessage, SavedContent};
 
 /// The export formats with their labels.
 const FORMATS: [(&str, Format); 5] = [
@@ -74,7 +74,7 @@ fn save_yaml_on_click(props: &ShareProps) -> Callback<MouseEvent> {
         let (content, dispatch) = (content.to_string().into(), dispatch.clone());
         spawn_local(async move {
             if let Err(problem) = scripts::call("designs", "downloadContent", &content).await {
-                dispatch.dispatch(Action::Problem(problem));
+                dispatch.dispatch(Action::Errors(ErrorsMessage::Report(problem)));
             }
         });
     })
@@ -96,9 +96,9 @@ fn save_text_on_click(props: &ShareProps) -> Callback<MouseEvent> {
                     "text/plain",
                     SavedContent::of(&state).text().unwrap_or_default().0,
                 );
-                dispatch.dispatch(Action::Problem(format!(
+                dispatch.dispatch(Action::Errors(ErrorsMessage::Report(format!(
                     "The file has your text as last typed, without later changes. {problem}"
-                )));
+                ))));
             }
         });
     })

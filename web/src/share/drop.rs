@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::files::{Opener, head_of};
 use super::prompt::{Diagram, diagram_dialog};
 use crate::browser::{self, scripts};
-use crate::store::{Action, Dialog, StateHandle};
+use crate::store::{Action, Dialog, ErrorsMessage, StateHandle};
 use crate::ui::listener::use_listener;
 
 /// Opens files that are dropped anywhere on the page, or text that is pasted outside a text field. Returns the dialog for another tool's diagram.
@@ -77,7 +77,7 @@ fn open_dropped_files(data: &DataTransfer, can_import: bool, opener: Opener) {
             opener.dispatch.dispatch(
                 match scripts::call("system", "importDropped", &sources).await {
                     Ok(_) => Action::ShowDialog(Some(Dialog::Import)),
-                    Err(problem) => Action::Problem(problem),
+                    Err(problem) => Action::Errors(ErrorsMessage::Report(problem)),
                 },
             );
         } else if let Some(first_file) = files.get(0).dyn_ref::<File>() {

@@ -19,7 +19,7 @@ use super::images::bytes_of;
 use super::prompt::Diagram;
 use crate::browser::{self, address, scripts};
 use crate::lesson::loading::{fetch_lab, fetch_revision, open_link};
-use crate::store::{Action, Dispatch, HistoryMode, Ownership};
+use crate::store::{Action, Dispatch, ErrorsMessage, HistoryMode, Ownership};
 
 /// Opens files and pasted text. On failure, it reports the error and keeps the current scenario.
 #[derive(Clone)]
@@ -37,7 +37,7 @@ impl Opener {
     }
 
     pub(super) async fn open_named(&self, file: &File) {
-        self.dispatch.dispatch(Action::BeginInput);
+        self.dispatch.dispatch(Action::Errors(ErrorsMessage::ForgetInput));
         if let Err(problem) = self.read_file(file).await {
             report_error(&file.name(), &problem, &self.dispatch);
         }
@@ -45,7 +45,7 @@ impl Opener {
 
     pub(crate) fn open_pasted_text(self, text: String) {
         const NAME: &str = "Clipboard";
-        self.dispatch.dispatch(Action::BeginInput);
+        self.dispatch.dispatch(Action::Errors(ErrorsMessage::ForgetInput));
         spawn_local(async move {
             if let Err(problem) = self.open(NAME, &JsValue::from(&text), text).await {
                 report_error(NAME, &problem, &self.dispatch);
@@ -137,7 +137,8 @@ pub(crate) async fn to_json(text: &str) -> Result<String, String> {
 
 fn report_error(name: &str, problem: &str, dispatch: &Dispatch) {
     dispatch.dispatch(Action::ShowDialog(None));
-    dispatch.dispatch(Action::InputProblem(format!("{name}: {problem}")));
+    dispatch
+        .dispatch(Action::Errors(ErrorsMessage::AboutInput(vec![format!("{name}: {problem}")])));
 }
 
 /// Opens scenario JSON as the user's own design.
@@ -152,6 +153,6 @@ pub(crate) fn open_own_design(name: &str, text: &str, ownership: Ownership, disp
 pub(crate) fn download_export(format: Format, text: Result<String, String>, dispatch: &Dispatch) {
     match text {
         Ok(text) => browser::save(&format!("run.{}", format.extension()), "text/plain", &text),
-        Err(problem) => dispatch.dispatch(Action::Problem(problem)),
+        Err(problem) => dispatch.dispatch(Action::Errors(ErrorsMessage::Report(problem))),
     }
 }

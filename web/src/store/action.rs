@@ -13,8 +13,8 @@ use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::race::{RaceCommand, RaceReport};
 use super::{
-    ActiveSlider, Dialog, DockAction, EvidenceAction, HistoryMode, LoadError, Ownership, Section,
-    Selection, Topic,
+    ActiveSlider, Dialog, DockAction, ErrorsMessage, EvidenceAction, HistoryMode, Ownership,
+    Section, Selection, Topic,
 };
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
@@ -56,8 +56,6 @@ impl Intervention {
 pub enum Action {
     /// Opens a link or a file.
     Open(Source, HistoryMode),
-    /// The lab of a link could not be fetched.
-    LoadFailed(LoadError),
     /// Sets a control or parameter.
     Set {
         /// Name of the control, or path of the parameter.
@@ -189,16 +187,10 @@ pub enum Action {
     Raced(RaceReport),
     /// Starts a study; `None` closes it.
     Study(Option<Topic>),
-    /// Shows an error message.
-    Problem(String),
-    /// A paste or a file is about to be read. It replaces the messages about the previous input.
-    BeginInput,
-    /// Shows why a paste or a file could not be read.
-    InputProblem(String),
+    /// Shows or dismisses error messages.
+    Errors(ErrorsMessage),
     /// Shows what the reader has left out of an input, once the preceding [`Self::Open`] has finished.
     LeftOut(Vec<String>),
-    /// Dismisses all error messages.
-    Dismiss,
     /// Sets the theme.
     Theme(Theme),
 }

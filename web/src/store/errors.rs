@@ -38,15 +38,20 @@ pub(crate) struct Errors {
     load_error: Option<LoadError>,
 }
 
-pub(super) enum ErrorsMessage {
+/// A change of the error messages.
+#[derive(Debug)]
+pub enum ErrorsMessage {
     /// Shows an error, unless it is shown already.
     Report(String),
     /// Shows errors and notes about a paste or a file, until the next one.
     AboutInput(Vec<String>),
+    /// Removes the messages about the previous input, before a paste or a file is read.
     ForgetInput,
+    /// Removes one error.
     Retract(String),
     /// Offers to retry a download. The current lab stays open.
     LoadFailed(LoadError),
+    /// Dismisses all error messages.
     Dismiss,
 }
 

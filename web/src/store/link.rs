@@ -76,12 +76,7 @@ impl State {
             at: at.map(linked_time),
             follow: at.and(self.view.follow),
             tiles: self.listed_numbers(is_embed),
-            tile: self.view.tile.clone().filter(|id| {
-                self.screen
-                    .scorecard
-                    .as_ref()
-                    .is_some_and(|card| card.selected.as_ref() == Some(id))
-            }),
+            tile: self.linked_tile(),
             controls,
             chart: panel.linked_chart().filter(|_| panel.tab() == Tab::Charts).map(str::to_owned),
             tab: Some(panel.tab()).filter(|tab| *tab != Tab::Charts),
@@ -122,6 +117,12 @@ impl State {
             view = View { from: opened.from, to: opened.to, pictures: opened.pictures, ..view };
         }
         view
+    }
+
+    /// The tile that the reader chose, if it is still the selected one.
+    fn linked_tile(&self) -> Option<String> {
+        let selected = self.screen.scorecard.as_ref()?.selected.as_ref();
+        self.view.tile.clone().filter(|id| selected == Some(id))
     }
 
     /// The selected part, unless an edit, an undo or the linked side of a race lacks it.

@@ -50,7 +50,7 @@ pub use action::{Action, Destination, Intervention};
 pub use change::HistoryMode;
 pub use comparison::Baseline;
 pub use edits::FieldInput;
-pub use errors::LoadError;
+pub use errors::{ErrorsMessage, LoadError};
 pub use evidence::{EvidenceAction, EvidenceView, OpenVerdict, SLO_KEY_PREFIX, Window};
 pub(crate) use faults::part_control;
 pub use faults::{FaultList, plain_control};

@@ -14,10 +14,10 @@ use netsplit_session::session::{EditCommand, Response};
 use super::change::PendingChange;
 use super::comparison::PendingReference;
 use super::message::{
-    AddressMessage, ComparisonMessage, EditsMessage, Effects, ErrorsMessage, FiguresMessage,
-    FindingsMessage, InspectorMessage, LayoutMessage, LessonMessage, Message, PanelMessage,
-    PinsMessage, PlaybackMessage, RaceMessage, RunsMessage, SlidersMessage, ViewMessage,
-    WorkspaceMessage, effects,
+    AddressMessage, ComparisonMessage, EditsMessage, Effects, FiguresMessage, FindingsMessage,
+    InspectorMessage, LayoutMessage, LessonMessage, Message, PanelMessage, PinsMessage,
+    PlaybackMessage, RaceMessage, RunsMessage, SlidersMessage, ViewMessage, WorkspaceMessage,
+    effects,
 };
 use super::panel::PanelContext;
 use super::playback::PlaybackContext;
@@ -144,7 +144,6 @@ impl State {
     fn messages_for(&self, action: Action) -> Effects {
         match action {
             Action::Open(source, mode) => enqueue(PendingChange::open(source, mode)),
-            Action::LoadFailed(error) => effects![ErrorsMessage::LoadFailed(error)],
             Action::Set { name, text, dragging } => self.set(name, text, dragging),
             Action::Change(settings) => with_new_example(change_on(Surface::Settings, settings)),
             Action::TryPoint(settings) => with_new_example(change_on(Surface::Study, settings)),
@@ -160,11 +159,7 @@ impl State {
             Action::Title(title) => effects![ViewMessage::Title(title)],
             Action::Editor(is_open) => toggle_editor(is_open),
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
-            // A node keeps its key while a pending fix may name it.
-            Action::Edit(Edit::DeriveKey { .. }) if self.race.fix_side().is_some() => {
-                Effects::new()
-            }
-            Action::Edit(edit) => amend(EditCommand::Edit(edit)),
+            Action::Edit(edit) => self.edit(edit),
             Action::Write(text, json) => enqueue(PendingChange::Write(text, json)),
             Action::SetOwnership(ownership) => enqueue(PendingChange::SetOwnership(ownership)),
             Action::Step(step) => enqueue(PendingChange::go_to_step(step, self.design())),
@@ -174,9 +169,7 @@ impl State {
             Action::Introduce(n) => enqueue(PendingChange::Step(self.settings.page_or_question(n))),
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
             Action::Explore(section) => explore(section, &self.workspace),
-            Action::InjectFault(fault) => {
-                self.intervene(Intervention::start_fault(fault, self.playback.cursor()))
-            }
+            Action::InjectFault(fault) => self.inject_fault(fault),
             Action::Intervene(intervention) => self.intervene(intervention),
             Action::RemoveFault(index) => amend(EditCommand::Remove(index)),
             Action::Seed(seed) => enqueue(PendingChange::Seed(seed)),
@@ -213,13 +206,22 @@ impl State {
             Action::Race(command) => self.race_command(command),
             Action::Raced(report) => self.race_report(report),
             Action::Study(topic) => enqueue(PendingChange::Study(topic)),
-            Action::Problem(problem) => effects![ErrorsMessage::Report(problem)],
-            Action::BeginInput => effects![ErrorsMessage::ForgetInput],
-            Action::InputProblem(problem) => effects![ErrorsMessage::AboutInput(vec![problem])],
+            Action::Errors(message) => effects![message],
             Action::LeftOut(notes) => enqueue(PendingChange::LeftOut(notes)),
-            Action::Dismiss => effects![ErrorsMessage::Dismiss],
             Action::Theme(theme) => effects![LayoutMessage::Theme(theme)],
         }
+    }
+
+    fn edit(&self, edit: Edit) -> Effects {
+        // A node keeps its key while a pending fix may name it.
+        if matches!(edit, Edit::DeriveKey { .. }) && self.race.fix_side().is_some() {
+            return Effects::new();
+        }
+        amend(EditCommand::Edit(edit))
+    }
+
+    fn inject_fault(&self, fault: String) -> Effects {
+        self.intervene(Intervention::start_fault(fault, self.playback.cursor()))
     }
 
     fn set(&self, name: String, text: String, is_dragging: bool) -> Effects {

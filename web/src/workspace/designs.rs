@@ -9,7 +9,9 @@ use yew::prelude::*;
 
 use crate::browser::{address, scripts};
 use crate::share::files;
-use crate::store::{Action, Dispatch, HistoryMode, Ownership, SavedContent, State, StateHandle};
+use crate::store::{
+    Action, Dispatch, ErrorsMessage, HistoryMode, Ownership, SavedContent, State, StateHandle,
+};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 
@@ -65,7 +67,9 @@ pub(crate) fn use_resume(state: &StateHandle, is_enabled: bool) {
         spawn_local(async move {
             let saved = match scripts::call("designs", "resume", &entry).await {
                 Ok(json) => SavedDesign::read(&json).await,
-                Err(problem) => return state.dispatch(Action::Problem(problem)),
+                Err(problem) => {
+                    return state.dispatch(Action::Errors(ErrorsMessage::Report(problem)));
+                }
             };
             // The user may have opened or edited something during the download.
             let state = latest_state.borrow().clone();

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::browser::scripts;
 use crate::evidence::notices::issue_text;
 use crate::share::files::Opener;
-use crate::store::{Action, SavedContent, StateHandle};
+use crate::store::{Action, ErrorsMessage, SavedContent, StateHandle};
 use crate::ui::script::{LoadFailure, use_script};
 
 #[derive(Properties, PartialEq)]
@@ -47,7 +47,7 @@ fn TextPane(props: &TextPaneProps) -> Html {
     };
     let dispatch = props.dispatch.clone();
     let ontoggle = move |event: Event| {
-        dispatch.dispatch(Action::BeginInput);
+        dispatch.dispatch(Action::Errors(ErrorsMessage::ForgetInput));
         dispatch.dispatch(Action::LeftOut(scripts::texts_of(&event, "typed")));
     };
     let onfocusout = props.dispatch.callback(|_| Action::EndGesture);

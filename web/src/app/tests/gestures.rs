@@ -6,7 +6,7 @@ use netsplit_session::finding::{Finder, FindingOptions};
 
 use super::links::{finish_runs, visit};
 use super::*;
-use crate::store::{EntryContext, Environment};
+use crate::store::{EntryContext, Environment, ErrorsMessage};
 use netsplit_session::screen::target::Target;
 
 fn home() -> Rc<State> {
@@ -63,7 +63,10 @@ fn a_drag_of_a_heavy_design_runs_once_and_stop_leaves_no_result() {
     assert!(!Rc::clone(&heavy).after(stop()).lacks_results(), "a finished run stays valid");
     let dragged = heavy.after(set_control("rate", "200/s", true));
     assert!(dragged.is_pending() && !dragged.lacks_results());
-    let stopped = dragged.after(stop()).after(Action::EndGesture).after(Action::Dismiss);
+    let stopped = dragged
+        .after(stop())
+        .after(Action::EndGesture)
+        .after(Action::Errors(ErrorsMessage::Dismiss));
     assert_eq!((stopped.runs.shown_id(), stopped.runs.newest_id()), (1, 2));
     assert!(stopped.lacks_results() && !stopped.is_pending() && !stopped.is_settled());
     let finished = finish_runs(stopped.after(Action::Rerun));

@@ -66,7 +66,10 @@ fn every_steps_action_adds_to_the_readers_settings() {
 }
 
 #[test]
-fn the_quorums_follow_the_number_of_replicas() {
+fn r_and_w_follow_the_number_of_replicas() {
+    let has_control = |text: &str, name: &str| text.contains(&format!("\"name\": \"{name}\""));
+    let has_controls = |text| ["n", "r", "w"].iter().all(|name| has_control(text, name));
+    let preset = presets::all().iter().find(|preset| has_controls(preset.text)).unwrap();
     let by_control = ["n", "r", "w"].map(str::to_owned);
     let by_path = ["replicas", "read", "write"].map(|key| format!("nodes.db.replication.{key}"));
     for [n, r, w] in [by_control, by_path] {
@@ -74,7 +77,7 @@ fn the_quorums_follow_the_number_of_replicas() {
         let set = |state: Rc<State>, (name, text): (&String, &str)| {
             state.after(set_control(name, text, true))
         };
-        let state = moves.into_iter().fold(lab("quorum"), set);
+        let state = moves.into_iter().fold(lab(preset.id), set);
         assert_eq!(["n", "r", "w"].map(|name| control_text(&state, name)), ["3", "3", "3"]);
         let undone = state.after(Action::Undo);
         assert_eq!(["n", "r", "w"].map(|name| control_text(&undone, name)), ["5", "4", "5"]);

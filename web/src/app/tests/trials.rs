@@ -5,6 +5,7 @@ use serde_json::Value;
 use super::sequences::{apply_fix, chooser, find_fix, random_action, shop, value_of};
 use super::*;
 use crate::sample::{Sample, property_test};
+use crate::store::ErrorsMessage;
 use crate::store::Ownership;
 use crate::store::race::SideId;
 
@@ -194,9 +195,12 @@ fn a_drag_is_an_edit_from_which_the_steps_start() {
 fn a_paste_replaces_the_errors_of_the_one_before() {
     let paste = |state: Rc<State>, text: &str| {
         let file = Source::File { name: text.to_owned(), text: text.to_owned() };
-        state.after(Action::BeginInput).after(Action::Open(file, HistoryMode::Push))
+        state
+            .after(Action::Errors(ErrorsMessage::ForgetInput))
+            .after(Action::Open(file, HistoryMode::Push))
     };
-    let state = paste(start_lab().after(Action::Problem("Offline.".to_owned())), "{");
+    let state =
+        paste(start_lab().after(Action::Errors(ErrorsMessage::Report("Offline.".to_owned()))), "{");
     let state = paste(state.after(Action::LeftOut(vec!["A note.".to_owned()])), "[");
     let problems = state.errors.problems();
     assert!(problems.len() == 2 && problems[1].starts_with("[: "), "{problems:?}");
