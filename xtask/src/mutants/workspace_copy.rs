@@ -16,7 +16,8 @@ const CRATES: [&str; 12] = [
 /// Copies the core crates, and `tests/`, from which their unit tests may include files.
 pub(super) fn with_unit_tests(base: &Path) -> TaskResult<PathBuf> {
     let workspace_root = base.join("whole");
-    copy_workspace(&workspace_root, &["core"], &["tests"]).map_err(write_error(&workspace_root))?;
+    copy_workspace(&workspace_root, &["core", "core/session"], &["tests"])
+        .map_err(write_error(&workspace_root))?;
     Ok(workspace_root)
 }
 
