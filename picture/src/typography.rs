@@ -83,7 +83,7 @@ fn with_ellipsis(chars: &[char]) -> String {
     format!("{}\u{2026}", text.trim_end())
 }
 
-/// Sanitises a name for display: one line, no invisible characters, and at most [`NAME_LIMIT`] characters.
+/// Sanitises a name for display: one line, no invisible characters, and at most `NAME_LIMIT` characters.
 pub fn name(text: &str) -> String {
     display_text(text, NAME_LIMIT)
 }

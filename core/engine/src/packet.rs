@@ -357,7 +357,7 @@ impl RemainingDeadline {
     /// Bits of the mantissa.
     const MANTISSA_BITS: u32 = 11;
 
-    /// Encodes the remaining time; `None` gives [`Self::UNSAID`].
+    /// Encodes the remaining time; `None` gives `UNSAID`.
     pub fn new(remaining: Option<Span>) -> Self {
         let Some(Span(nanos)) = remaining else {
             return Self::UNSAID;

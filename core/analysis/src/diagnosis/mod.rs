@@ -1,6 +1,6 @@
 //! Diagnoses the objectives and verdicts that did not pass: the trigger and the cause of each, and one tested fix for all.
 //!
-//! `run` and the page (`answer`), `lint` (`failure`) and `report` (`guidance::stress`) all call [`diagnose`], and differ in goal and budget.
+//! `run` and the page (`answer`), `lint` (`failure`) and `report` (`guidance::stress`) all call `diagnose`, and differ in goal and budget.
 
 pub mod answer;
 pub(crate) mod cause;

@@ -1,6 +1,6 @@
 //! The simulation kernel: event queue, network, clocks, disks and fault effects. It is independent of node kinds.
 //!
-//! Ordering and loss are modelled per connection. [`Network`] decides the fate of each transmission.
+//! Ordering and loss are modelled per connection. `Network` decides the fate of each transmission.
 //! `Streams` handles messages that share a connection, where loss recovery depends on later traffic.
 
 mod clock;

@@ -8,7 +8,7 @@ use crate::driver::TaskId;
 use crate::packet::CallId;
 use crate::vocabulary::Outcome;
 
-/// One event in the life of a request that was selected for detailed tracing with [`Recorder::follow`].
+/// One event in the life of a request that was selected for detailed tracing with `Recorder::follow`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Step {
     /// The time of the step.

@@ -3,7 +3,7 @@
 //! | link | begins with | ends with |
 //! |---|---|---|
 //! | a whole scenario | `e`, and has no `lab` | the fragment, whose DEFLATE stream marks its own end |
-//! | a lab with further parameters | `lab`, then [`START`] | [`END`] |
+//! | a lab with further parameters | `lab`, then `START` | `END` |
 //!
 //! There is no checksum, so that people can edit a link. A link without such a beginning needs no end.
 

@@ -3,7 +3,7 @@
 //! Each folder holds one kind's parameters, validation, planning, driver and observers.
 //!
 //! A kind is registered twice: as a variant of [`Kind`], which names it in scenarios, and here.
-//! Other code calls [`of`] for a node's kind, and reads [`OBSERVERS`] for metrics, verdicts and log text.
+//! Other code calls [`of`] for a node's kind, and reads `OBSERVERS` for metrics, verdicts and log text.
 
 pub mod balancer;
 pub mod broker;

@@ -3,7 +3,7 @@
 //! Each folder holds one mode's parameters, validation and observers.
 //!
 //! A mode is registered twice: as a variant of [`Replication`], which names it in scenarios, and here. Other code
-//! calls [`of`] for a mode's capabilities, and reads [`OBSERVERS`] for its metrics and verdicts.
+//! calls [`of`] for a mode's capabilities, and reads `OBSERVERS` for its metrics and verdicts.
 
 pub(crate) mod duplicates;
 pub mod leader_follower;

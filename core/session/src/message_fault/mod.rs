@@ -1,6 +1,6 @@
 //! Faults that are aimed at one message, such as its loss.
 //!
-//! Such a fault is an ordinary fault with an exact time, so a link, a file and the CLI all give the page's run. Its name is a [`MessageRef`], from
+//! Such a fault is an ordinary fault with an exact time, so a link, a file and the CLI all give the page's run. Its name is a `MessageRef`, from
 //! which every edit finds the message again and corrects the time. This works because the run before a fault is identical with and without it.
 
 pub mod opening;

@@ -1,6 +1,6 @@
 //! Notices of defaults that decide a result.
 //!
-//! The main measured cause of each [`Symptom`] selects the settings that it rests on (`settings`). Where the right value follows from
+//! The main measured cause of each `Symptom` selects the settings that it rests on (`settings`). Where the right value follows from
 //! the run, as for elections and placement, the notice gives it. Advice on a call policy must pass a `trial`.
 
 mod calls;

@@ -1,4 +1,4 @@
-//! The driver of a database process. All commits go through [`commit`], and [`log`] makes their records durable. Each optional feature has its own
+//! The driver of a database process. All commits go through `commit`, and `log` makes their records durable. Each optional feature has its own
 //! module.
 
 mod commit;
