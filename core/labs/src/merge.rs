@@ -129,7 +129,9 @@ impl Walk<'_> {
     fn faults(&mut self, versions: [&Value; 3]) -> Value {
         let mut lists = versions.map(identified_faults);
         let [base, _, current] = &mut lists;
-        identify_retargeted(base, current);
+        if self.conflict == Conflict::Overwrite {
+            identify_retargeted(base, current);
+        }
         let [base, fork, current] = &lists;
         let is_added =
             |(id, _): &&(String, &Value)| base.iter().chain(fork).all(|old| old.0 != *id);
