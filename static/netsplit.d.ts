@@ -215,7 +215,9 @@ export interface Summary {
   objectives: ObjectiveResult[];
   /** Time span of each fault, in the order of the scenario. */
   faults: FaultSpan[];
-  /** Warnings for the user, such as about an injected fault whose target no longer exists. */
+  /** The warnings on SLOs and the notices on the whole run, each with its code. */
+  caveats: Caveat[];
+  /** The text of the `caveats` other than a truncation, such as a notice that the target of a fault no longer exists. */
   notices: string[];
   /** Why the run stopped early, if it reached a resource limit; `null` for a complete run. */
   truncated: string | null;
@@ -253,13 +255,15 @@ export interface Metric {
   name: string;
   /** The measured value, in `unit`; `null` if there was nothing to measure. */
   value: number | null;
+  /** True if the end of the run cut off the measurement, so that the true value is at least `value`. */
+  is_lower_bound: boolean;
   /** Unit of the value. */
   unit: Unit;
   /** Help text that defines how the metric is computed. */
   definition: string;
   /** Direction in which the value improves. */
   better: Better;
-  /** A caveat on whether the value includes failed requests; present only if many requests failed. */
+  /** A remark on what the value includes or omits, such as failed requests. */
   note: string | null;
   /** The `(chart ID, line name)` of this metric's time series, if it has one. */
   line: [string, string] | null;
@@ -383,6 +387,16 @@ export interface FaultSpan {
   from: number;
   /** End time, in seconds. Equals the end of the run if the fault never heals, and `from` if the fault has no effect. */
   to: number;
+}
+
+/** A warning on an SLO that the run meets, or a notice on a whole run. */
+export interface Caveat {
+  /** The kind of caveat. */
+  code: CaveatCode;
+  /** The SLO of a warning, as written. */
+  slo: string | null;
+  /** The message. */
+  text: string;
 }
 
 /** A node of the topology: a component, such as a service or store, that runs as one or more processes. */
@@ -511,6 +525,41 @@ export interface Evidence {
   /** One-sentence explanation of the violation. */
   says: string;
 }
+
+/** The kind of a caveat. `docs/caveats.md` lists the codes. */
+export type CaveatCode =
+  /** A resource limit ended the run. */
+  | "truncated"
+  /** The page's resource limits would end the run. */
+  | "page-limit"
+  /** Only some requests were recorded. */
+  | "sampled"
+  /** A result depends on a guessed input. */
+  | "assumption"
+  /** A result relies on a safeguard that the model has built in, and that a real system may lack. */
+  | "assumed-safeguard"
+  /** A setting has no effect, or probably not the intended one. */
+  | "setting"
+  /** An SLO's threshold has no unit. */
+  | "bare-threshold"
+  /** The main cause of a harm rests on a value that the scenario does not set. */
+  | "unset-default"
+  /** The measurement misses a fault or the steps of a transaction. */
+  | "not-exercised"
+  /** An SLO on data passes, but the run has stale responses, lost writes or races that it does not cover. */
+  | "outside-scope"
+  /** No metric shows a cause. */
+  | "hidden-cause"
+  /** The run depends on a simplification of the model. */
+  | "model-limit"
+  /** An SLO passes on this seed, and fails on another. */
+  | "other-seeds"
+  /** Too few requests confirm an SLO. */
+  | "small-sample"
+  /** The run has not reached a steady state. */
+  | "growing-backlog"
+  /** Closed-loop users were blocked. */
+  | "coordinated-omission";
 
 /** A node's auxiliary processes, such as coordinators, which run alongside its replicas and store no data. */
 export interface Auxiliaries {

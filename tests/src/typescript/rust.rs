@@ -157,7 +157,8 @@ fn named_type(name: &str, inner: Option<String>, used_types: &mut Vec<String>) -
     match (name, inner) {
         ("f64" | "u8" | "u16" | "u32" | "u64" | "i32" | "i64", None) => "number".to_owned(),
         ("bool", None) => "boolean".to_owned(),
-        ("String", None) => "string".to_owned(),
+        // JSON holds a subtitle as its text.
+        ("String" | "Subtitle", None) => "string".to_owned(),
         ("Vec", Some(item)) => array_type(&item),
         ("Option", Some(inner)) => format!("{inner} | null"),
         ("Box", Some(inner)) => inner,
