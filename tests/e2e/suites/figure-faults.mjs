@@ -18,7 +18,7 @@ export const tests = {
     const page = await world.open("?lab=raft-election&t=1s");
     const before = await metrics(page);
     await part(page, "db/2").click();
-    assert.deepEqual(await choices(page), ["Crash", "Restart", "Restart with an empty disk", "Pause", "Isolate"]);
+    assert.deepEqual(await choices(page), ["Crash", "Pause", "Slow", "Errors", "Isolate"]);
     assert.deepEqual(await violations(page), []);
     await choose(page, "Crash");
     await shows(lastFault(page), /^1\.00 s.*2 crashes/);
@@ -34,6 +34,7 @@ export const tests = {
   "a Raft replica restarts with an empty disk, also in the link": async (world) => {
     const page = await world.open("?lab=raft-election&t=1s");
     await part(page, "db/2").click();
+    await menu(page).getByText("More faults").click();
     await choose(page, "Restart with an empty disk");
     await shows(lastFault(page), /^1\.00 s.*2 loses its disk/);
     await page.waitForURL(/[?&#]x=/);
@@ -54,10 +55,10 @@ export const tests = {
     await page.locator('.figure [data-part][tabindex="0"]').focus();
     await page.keyboard.press("ArrowLeft");
     await page.keyboard.press("Enter");
-    assert.deepEqual(await choices(page), ["Partition", "Slow"]);
+    assert.deepEqual(await choices(page), ["Partition", "Slow", "Loss"]);
     const at = await cursor(page);
-    // Past the second slider and its text field.
-    for (let stop = 0; stop < 3; stop += 1) await page.keyboard.press("Tab");
+    // Past the sliders and their text fields.
+    for (let stop = 0; stop < 12 && (await page.locator(":focus").textContent()) !== "Partition"; stop += 1) await page.keyboard.press("Tab");
     await afterRun(page, () => page.keyboard.press("Enter"));
     await shows(lastFault(page), /Users.*Load balancer/);
     assert.equal(await page.locator(":focus").getAttribute("data-part"), "users->lb");

@@ -134,7 +134,7 @@ export const tests = {
       const durations = [];
       for (const isEditing of [false, true]) {
         if (isEditing) await startEditing(page);
-        await page.getByRole("button", { name: /^app\b/i }).first().press("Enter");
+        await page.locator(isEditing ? "[data-node=app] [role=button]" : '[data-part="app/1"]').first().press("Enter");
         const open = isEditing ? dock(page) : page.locator("dialog.fault-menu[open]");
         await open.getByText("More faults").click();
         await open.getByRole("button", { name: "Restart", exact: true }).waitFor();
