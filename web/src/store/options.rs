@@ -60,7 +60,7 @@ fn is_in_shared_step(view: &View, settings: &Settings) -> bool {
 
 impl State {
     /// The controls that the step, the link, the scenario and the reader choose.
-    pub(super) fn own_controls(&self) -> Vec<ControlState> {
+    pub(crate) fn own_controls(&self) -> Vec<ControlState> {
         let options = &self.view;
         let step_controls = self.settings.step_controls(2, &self.view);
         let mut others = self.named_part_controls();

@@ -71,6 +71,9 @@ fn random_look(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Action 
     let is_trying = state.race.is_readers() || state.settings.designs().is_trying();
     let has_story = !state.outline().tries.is_empty();
     let crash = json!({ "fault": "pause", "target": state.design().nodes[0].0 }).to_string();
+    // In a comparison, a slider outside the row is a setting of Explore, and so an edit.
+    let is_test_slider = !state.race.is_active()
+        || state.own_controls().iter().any(|control| control.name == "global.loss");
     match choose(14) {
         _ if state.workspace.is_open() => Action::Editor(false),
         0 => experiment(state),
@@ -82,7 +85,9 @@ fn random_look(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Action 
         6 if has_story => Action::Approach(step),
         7 if has_story => Action::Step(step),
         8 if state.settings.step_index().is_some() => Action::Approach(Step::Introduction(0)),
-        9 if is_trying => set_control("global.loss", ["1%", "9%"][choose(2)], true),
+        9 if is_trying && is_test_slider => {
+            set_control("global.loss", ["1%", "9%"][choose(2)], true)
+        }
         10 if is_trying => set_control("latency@api->db", "7ms", true),
         11 if is_trying => Action::InjectFault(crash),
         12 => Action::Seed(choose(9) as u32),
