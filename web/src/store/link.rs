@@ -231,10 +231,9 @@ impl State {
             !is_embed
                 && (self.settings.has_step_settings()
                     || self.screen.numbers.iter().all(|id| topics.contains(id)))
-        } else if is_embed || self.race.is_active() {
-            self.is_plain_lab()
         } else {
-            self.wanted_key().is_none_or(|key| key.brief.metrics == self.preferred_metrics())
+            (!is_embed && !self.race.is_active() || self.is_plain_lab())
+                && self.wanted_key().is_none_or(|key| key.brief.metrics == self.preferred_metrics())
         };
         // The numbers of a race are chosen from its first results.
         ((self.view.tiles.is_some() || !is_default) && !self.race.is_starting())
