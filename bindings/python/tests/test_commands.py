@@ -178,7 +178,9 @@ def test_results_load_into_data_frames() -> None:
 def test_a_run_draws_itself() -> None:
     result = netsplit.run(SERVICE)
     assert "app" in "".join(ElementTree.fromstring(result._repr_svg_() or "").itertext())
-    assert result.diagram(at=0) != result.diagram(at=3)
+    crash = {"fault": "crash", "target": "app/1", "at": "2s", "lasts": "2s"}
+    crashed = netsplit.run({**SERVICE, "faults": [crash]})
+    assert crashed.diagram(at=0) != crashed.diagram(at=3)
     with pytest.raises(netsplit.InputError, match="expected 0 to 5 seconds, found 6"):
         result.diagram(at=6)
     with pytest.raises(netsplit.InputError, match='found "raft"'):
