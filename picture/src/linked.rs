@@ -97,7 +97,7 @@ impl Designs {
         Ok(Self { link: opened, step, described, earlier })
     }
 
-    fn lesson(&self, venue: Venue) -> Lesson<'_> {
+    fn lesson(&self, view: &View, venue: Venue) -> Lesson<'_> {
         let link = &self.link;
         let (design, seed) = link.second.as_ref().unwrap_or(&link.first);
         Lesson {
@@ -107,6 +107,7 @@ impl Designs {
             described: &self.described,
             prepared: None,
             has_story_seed: *seed == if link.lab.is_some() { DEFAULT_SEED } else { link.first.1 },
+            is_shared_change: view.hides_answer,
             lab: link.lab.as_ref().map(|_| &*link.original),
             is_readers: false,
             venue,
@@ -127,7 +128,7 @@ impl LinkedScreen {
     ) -> Result<Self, Issues> {
         let view = View::opened(&link.view, link.at);
         let designs = Designs::of(link, &view)?;
-        let lesson = designs.lesson(venue);
+        let lesson = designs.lesson(&view, venue);
         let main = sides[sides.len() - 1];
         let earlier = designs.earlier.as_ref().filter(|(document, seed)| {
             sides.len() == 1 && (document.value(), *seed) != (main.document.value(), main.seed)

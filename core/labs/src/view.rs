@@ -12,7 +12,7 @@ use crate::link::LinkPrefix;
 use crate::link::baseline::CHANGED_FROM;
 use crate::link::focus::{ACTED, FOLLOW, read_acted, read_follow, write_acted, write_follow};
 use crate::link::introduction::INTRO;
-use crate::link::step::IN_STEP;
+use crate::link::step::{ANSWER, IN_STEP};
 use crate::link::view::parse_time_range;
 use crate::subject::Subject;
 
@@ -25,6 +25,8 @@ pub struct View {
     pub seed: Option<u32>,
     /// The lesson step.
     pub step: Option<ViewStep>,
+    /// True if the run is not the one that the step's answer describes. A whole scenario cannot show that, because it includes its changes.
+    pub hides_answer: bool,
     /// The page of the introduction, counted from 1; 0 is the question after it.
     pub intro: Option<u32>,
     /// The encoded run before the last change.
@@ -161,6 +163,7 @@ impl View {
         let mut pictures = [Pictures::Both, Pictures::Diagram, Pictures::Charts].into_iter();
         Self {
             step: step("step", true).or(step(IN_STEP, false)),
+            hides_answer: value(ANSWER) == Some("0"),
             intro: value(INTRO).and_then(|number| number.parse().ok()),
             earlier: text(CHANGED_FROM),
             baseline: text("baseline"),
@@ -212,6 +215,7 @@ impl View {
             ("tile", self.tile.clone()),
             ("controls", self.controls.as_deref().map(write_list)),
             (step_name, self.step.map(|step| (step.index + 1).to_string())),
+            (ANSWER, self.hides_answer.then(|| "0".to_owned())),
             (INTRO, self.intro.map(|number| number.to_string())),
             ("name-a", self.names[0].clone()),
             ("name-b", self.names[1].clone()),
@@ -283,7 +287,7 @@ mod tests {
             "embed=1&heading=A+%26+B&view=charts&theme=dark&autoplay=0&from=1s&to=2.5s",
             "explore=events&tab=operations&select=app/1->db&proof=linearizable&stretch=3.1s-3.4s",
             "chart=latency&figure=diagram&tiles=p99,availability&tile=p99&controls=&step=2",
-            "controls=rate,nodes.db.concurrency&in-step=1&name-a=Old&name-b=New&baseline=seed%3D2",
+            "controls=rate,nodes.db.concurrency&in-step=1&answer=0&name-a=Old&name-b=New&baseline=seed%3D2",
             "baseline=&fix=Retry+once.&check=availability",
             "changed-from=&example=5-t7&acted=5.85s,5.82s,37&follow=5.82s,37",
         ] {

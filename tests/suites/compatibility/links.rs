@@ -4,9 +4,9 @@
 //! line for each new link parameter; never change a line.
 
 use netsplit_engine::ENGINE;
-use netsplit_labs::link::{Link, VIEW_NAMES};
+use netsplit_labs::link::{Link, UNRESERVED_VIEW_NAMES};
 use netsplit_scenario::runner;
-use netsplit_scenario::scenario::reserved::RESERVED_NAMES;
+use netsplit_scenario::scenario::reserved::{RESERVED_NAMES, RESERVED_VIEW_NAMES};
 use netsplit_session::session::OpenedLink;
 use serde_json::{Map, Value, json};
 
@@ -52,7 +52,7 @@ fn released_links_open_with_all_their_settings() {
 #[test]
 fn every_link_parameter_is_in_a_frozen_link() {
     let rows = frozen_link_rows();
-    for name in RESERVED_NAMES.iter().chain(&VIEW_NAMES) {
+    for name in RESERVED_NAMES.iter().chain(&RESERVED_VIEW_NAMES).chain(&UNRESERVED_VIEW_NAMES) {
         let has_parameter = |row: &Value| {
             let (query, _) = Link::parts(address(row));
             query.split('&').any(|pair| pair.starts_with(&format!("{name}=")))
@@ -77,7 +77,7 @@ fn a_released_packed_lab_is_still_a_lab() {
 /// The first release allowed these control names; later ones use them for view settings too.
 #[test]
 fn a_control_may_have_the_name_of_a_later_view_setting() {
-    for name in VIEW_NAMES[9..].iter().chain(&["heading", "explore", "example"]) {
+    for name in UNRESERVED_VIEW_NAMES {
         let mut document = super::revisions::released_start_lab();
         document.set("controls.0.name", json!(name)).expect("it has a control");
         runner::plan(&document).unwrap_or_else(|issues| panic!("{name}: {issues}"));

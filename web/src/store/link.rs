@@ -13,7 +13,7 @@ use super::options::changed_controls;
 use super::race::Variant;
 use super::{Section, State, Window};
 use crate::ui::shared::Shared;
-use netsplit_session::screen::lesson::Step;
+use netsplit_session::screen::lesson::{Lesson, Step};
 
 /// One side of a comparison in a link.
 pub(crate) struct Side {
@@ -70,6 +70,7 @@ impl State {
             && (!self.race.is_active() || self.race.is_of_step());
         let mut view = View {
             step: self.place().step.step_index().map(|index| ViewStep { index, is_applied }),
+            hides_answer: has_changed_own_step(&self.place()),
             intro: self.linked_page_number(is_embed),
             subject: playback.linked_subject(&self.screen.subject),
             figure: self.listed_figure(),
@@ -272,4 +273,12 @@ impl State {
             ..self.settings.link_request()
         }
     }
+}
+
+/// True if the run of an own story's step is neither the one that it describes nor the one that it starts with.
+fn has_changed_own_step(place: &Lesson<'_>) -> bool {
+    place.lab.is_none()
+        && place.step.step_index().is_some()
+        && !place.is_described_run()
+        && place.prepared != Some(place.design)
 }

@@ -25,7 +25,9 @@ impl State {
             false if self.lesson.embeds_steps() && !self.outline().tries.is_empty() => Venue::Quiz,
             false => Venue::Lesson,
         };
-        Lesson { venue, ..self.settings.place(self.lesson.story_seed()) }
+        let place = self.settings.place(self.lesson.story_seed());
+        let is_linked_step = self.view.step.map(|step| step.index) == place.step.step_index();
+        Lesson { venue, is_shared_change: self.view.hides_answer && is_linked_step, ..place }
     }
 
     /// The run to compare with, unless it has the settings on screen or a race is active.

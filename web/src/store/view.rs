@@ -42,6 +42,7 @@ pub(super) fn update(view: &mut View, message: ViewMessage) -> Effects {
             view.tiles = Some(ids);
             if view.step.map(|step| step.index) != step {
                 view.step = step.map(|index| ViewStep { index, is_applied: true });
+                view.hides_answer = false;
             }
         }
         ViewMessage::Tile(id) => view.tile = id,

@@ -15,9 +15,10 @@ use super::Source;
 const MAX_ITEMS: usize = 100;
 
 /// The link parameters that `screen` takes. Authors rarely write them, so they share one line.
-pub(super) const SCREEN_PARAMETERS: [&str; 13] = [
+pub(super) const SCREEN_PARAMETERS: [&str; 14] = [
     "intro",
     "in-step",
+    "answer",
     "changed-from",
     "tile",
     "example",

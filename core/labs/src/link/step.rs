@@ -10,6 +10,9 @@ use super::Link;
 /// The link parameter that opens a step without applying its settings.
 pub(crate) const IN_STEP: &str = "in-step";
 
+/// The link parameter that, set to 0, hides the step's written answer.
+pub(crate) const ANSWER: &str = "answer";
+
 /// The step that a link opens, with its index.
 pub fn linked_step(link: &Link) -> Option<(u32, Try)> {
     let number = link.shown("step").or(link.shown(IN_STEP))?;

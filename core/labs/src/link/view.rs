@@ -12,11 +12,11 @@ use super::Link;
 use super::baseline::CHANGED_FROM;
 use super::focus::{ACTED, FOLLOW, read_acted, read_follow};
 use super::introduction::INTRO;
-use super::step::IN_STEP;
+use super::step::{ANSWER, IN_STEP};
 use crate::path_control::{part_slider_problem, path_control, with_slider_names};
 use crate::story::figure_list_if_unknown;
 use crate::view::{View, read_list};
-use netsplit_scenario::scenario::reserved::is_reserved;
+use netsplit_scenario::scenario::reserved::{RESERVED_VIEW_NAMES, is_reserved};
 
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
@@ -24,19 +24,34 @@ pub const LONGEST_NAME: usize = 40;
 /// The maximum length of the statement of a fix, in characters.
 const LONGEST_FIX: usize = 400;
 
-/// The names of URL parameters that control presentation, such as `theme`. `figure`, `heading`, `explore`, `example`, `intro`, `in-step`, `changed-from`, `follow`, `acted`, `check`, `fix` and `tile` are not listed.
-///
-/// The first nine names are reserved: a scenario's controls (sliders and switches) cannot use them.
-pub const VIEW_NAMES: [&str; 17] = [
-    "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select", "stretch",
-    "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
+/// The view settings that were added after the first release. A scenario's controls may have the same names.
+pub const UNRESERVED_VIEW_NAMES: [&str; 21] = [
+    "stretch",
+    "proof",
+    "chart",
+    "baseline",
+    "name-a",
+    "name-b",
+    "tiles",
+    "step",
+    "figure",
+    "heading",
+    "explore",
+    "example",
+    "check",
+    "fix",
+    "tile",
+    INTRO,
+    IN_STEP,
+    ANSWER,
+    CHANGED_FROM,
+    FOLLOW,
+    ACTED,
 ];
 
 /// True if `name` is a view setting.
 pub fn is_view_name(name: &str) -> bool {
-    ["figure", "heading", "explore", "example", "check", "fix", "tile"].contains(&name)
-        || [INTRO, IN_STEP, CHANGED_FROM, FOLLOW, ACTED].contains(&name)
-        || VIEW_NAMES.contains(&name)
+    RESERVED_VIEW_NAMES.contains(&name) || UNRESERVED_VIEW_NAMES.contains(&name)
 }
 
 impl Link {
@@ -107,7 +122,7 @@ impl Link {
             (!is_listed).then(|| format!("one of {}", words.join(", ")))
         };
         match name {
-            "embed" | "autoplay" => one_of(&["0", "1"]),
+            "embed" | "autoplay" | ANSWER => one_of(&["0", "1"]),
             "view" => one_of(&["both", "diagram", "charts"]),
             "theme" => one_of(&["auto", "light", "dark"]),
             "explore" => one_of(&["settings", "metrics", "events", "analyse", "none"]),

@@ -2,7 +2,7 @@
 
 /// The view settings whose names were reserved in the first release. Newer view settings are not reserved, because saved scenarios may already use
 /// their names for controls.
-const RESERVED_VIEW_NAMES: [&str; 9] =
+pub const RESERVED_VIEW_NAMES: [&str; 9] =
     ["embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select"];
 
 /// URL parameters that links reserve. A lab's controls (sliders and switches) cannot have these names.

@@ -65,6 +65,8 @@ pub struct Lesson<'a> {
     pub prepared: Option<&'a Design>,
     /// True if the run has the seed that the texts describe.
     pub has_story_seed: bool,
+    /// True if the step came in a link whose sender had changed the design that the step describes.
+    pub is_shared_change: bool,
     /// The unchanged lab, if the design was opened as one.
     pub lab: Option<&'a Design>,
     /// True if the reader has edited the design in the workspace, or has saved it.
@@ -85,7 +87,7 @@ impl<'a> Lesson<'a> {
 
     /// True if the settings and the seed are those that the step describes.
     pub fn is_described_run(&self) -> bool {
-        self.design == self.described && self.has_story_seed
+        self.design == self.described && self.has_story_seed && !self.is_shared_change
     }
 
     /// True for an own design, whose screen follows from its SLOs. A step or a page of a lesson has its own numbers.

@@ -151,6 +151,7 @@ impl Settings {
             described: if has_left { &position.base } else { &position.described },
             prepared: position.prepared.as_deref().filter(|_| !has_left),
             has_story_seed: self.seed() == story_seed,
+            is_shared_change: false,
             lab: self.lab().map(|_| &**self.original()),
             is_readers: self.is_saved(),
             venue: Venue::Lesson,
