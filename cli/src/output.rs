@@ -39,11 +39,17 @@ pub(crate) fn print_json(value: &impl Serialize) -> Result<bool, Issues> {
 ///
 /// # Errors
 /// If the output cannot be written.
-pub(crate) fn print_edited(original: Option<&str>, edited: &Document) -> Result<bool, Issues> {
-    match original.map(|text| update_source(text, edited)) {
+pub(crate) fn print_edited(
+    original: Option<&crate::source::SourceText>,
+    edited: &Document,
+) -> Result<bool, Issues> {
+    let mark = if original.is_some_and(|file| file.has_byte_order_mark) { "\u{feff}" } else { "" };
+    match original.map(|file| update_source(&file.text, edited)) {
         // Print YAML unescaped, because an escape sequence would change the value of an unquoted string.
-        Some(Ok(text)) if is_yaml(&text) && !io::stdout().is_terminal() => print(&text),
-        Some(Ok(text)) => print(&escape_json(&text)),
+        Some(Ok(text)) if is_yaml(&text) && !io::stdout().is_terminal() => {
+            print(&format!("{mark}{text}"))
+        }
+        Some(Ok(text)) => print(&format!("{mark}{}", escape_json(&text))),
         Some(Err(_)) => {
             print_note(
                 "The scenario's text cannot be edited in place, so it is printed as JSON, without its comments.",

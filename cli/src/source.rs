@@ -22,8 +22,11 @@ use crate::{embedded, markdown, output};
 /// The input size limit, which rejects a huge file given by mistake before it exhausts memory.
 const MAX_INPUT_BYTES: usize = 2_000_000;
 
-/// The byte order mark.
-pub(crate) const BYTE_ORDER_MARK: &str = "\u{feff}";
+/// The text of a scenario file, with its own line breaks.
+pub(crate) struct SourceText {
+    pub(crate) text: String,
+    pub(crate) has_byte_order_mark: bool,
+}
 
 thread_local! {
     /// The JSON of each scenario file that was read. It is kept for [`positioned`], because standard input cannot be read twice.
@@ -43,7 +46,7 @@ pub(crate) fn open(source: &str) -> Result<Link, Issues> {
 ///
 /// # Errors
 /// Those of [`open`].
-pub(crate) fn open_with_text(source: &str) -> Result<(Link, Option<String>), Issues> {
+pub(crate) fn open_with_text(source: &str) -> Result<(Link, Option<SourceText>), Issues> {
     let (mut link, text) = if source == "-" || is_file(source) {
         open_contents(source)?
     } else if presets::find(source).is_some() {
@@ -63,7 +66,7 @@ fn follow(address: &str) -> Result<Link, Issues> {
 }
 
 /// Opens a file or standard input, and prints what the reader has left out. A link, a block and a picture have no text.
-fn open_contents(source: &str) -> Result<(Link, Option<String>), Issues> {
+fn open_contents(source: &str) -> Result<(Link, Option<SourceText>), Issues> {
     let name = display_name(source);
     let refusal = |problem: String| source_error(name, &problem);
     let bytes = read_scenario_bytes(source).map_err(scenario_error).map_err(refusal)?;
@@ -74,7 +77,7 @@ fn open_contents(source: &str) -> Result<(Link, Option<String>), Issues> {
     let link = match reading.content {
         Content::Scenario(code) => {
             let link = parse_scenario(name, &code.in_place())?;
-            return Ok((link, Some(with_line_breaks_of(&bytes, &code.text))));
+            return Ok((link, Some(SourceText::new(&bytes, &code.text))));
         }
         Content::Link(address) => follow(&address),
         Content::Block(code) => open_block(source, &code.in_place()),
@@ -93,11 +96,15 @@ fn open_block(source: &str, text: &str) -> Result<Link, Issues> {
     follow(&block_address(&block, &block_link(&block, scenario.as_deref(), &[])?))
 }
 
-/// Restores the line breaks and the UTF-8 byte order mark of the file that `text` was decoded from.
-fn with_line_breaks_of(file: &[u8], text: &str) -> String {
-    let mark = if file.starts_with(BYTE_ORDER_MARK.as_bytes()) { BYTE_ORDER_MARK } else { "" };
-    let newline = if file.windows(2).any(|pair| pair == b"\r\n") { "\r\n" } else { "\n" };
-    mark.to_owned() + &text.replace('\n', newline)
+impl SourceText {
+    /// `text` was decoded from `file`.
+    fn new(file: &[u8], text: &str) -> Self {
+        let newline = if file.contains(&b'\r') { "\r\n" } else { "\n" };
+        Self {
+            text: text.replace('\n', newline),
+            has_byte_order_mark: netsplit_formats::input::has_byte_order_mark(file),
+        }
+    }
 }
 
 /// Reads one byte more than the largest valid input has.

@@ -7,7 +7,7 @@
  * @param {string} text
  */
 export function significantLines(text) {
-  const lines = text.replace(/^\ufeff/, "").split(/\r?\n/).map((line) => line.replace(/[ \t]+$/, "")).filter(Boolean);
+  const lines = text.split(/\r?\n/).map((line) => line.replace(/[ \t]+$/, "")).filter(Boolean);
   const indentation = lines.reduce((least, line) => Math.min(least, line.search(/[^ \t]/)), Infinity);
   return lines.map((line) => line.slice(indentation));
 }

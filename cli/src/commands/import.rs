@@ -37,15 +37,13 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
             let merge = imported.merge(format, call, &existing_call).map_err(to_issue)?;
             change(&mut document, &merge.settings)?;
             // If the input is plain JSON, keep fields with default values, because scripts parse that output.
-            if original_text.as_ref().is_some_and(|text| {
-                read_json(text.trim_start_matches(source::BYTE_ORDER_MARK).as_bytes()).is_err()
-            }) {
+            if original_text.as_ref().is_some_and(|file| read_json(file.text.as_bytes()).is_err()) {
                 let paths: Vec<_> = merge.settings.iter().map(|(path, _)| path.as_str()).collect();
                 drop_defaults(&link.document, &mut document, &paths);
             }
             merge_notes = merge.notes;
             netsplit_scenario::runner::plan(&document)?;
-            output::print_edited(original_text.as_deref(), &document)?
+            output::print_edited(original_text.as_ref(), &document)?
         }
     };
     let names = match join_names(imported.policies.keys().map(String::as_str)) {

@@ -48,7 +48,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     if lint.fix {
         let fix_result = guidance::fix(&document, &simulator)?;
         progress.clear();
-        print_fixed(lint, original.as_deref(), &fix_result.document, skip_reason)?;
+        print_fixed(lint, original.as_ref(), &fix_result.document, skip_reason)?;
         fix_notes(&fix_result)
             .chain(assumptions.iter().map(ToString::to_string))
             .for_each(|note| output::print_note(&note));
@@ -80,7 +80,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
 /// Prints the scenario after `--fix`, with a note if no fix could be tested.
 fn print_fixed(
     lint: &Lint,
-    original: Option<&str>,
+    original: Option<&source::SourceText>,
     document: &Document,
     skip_reason: Option<&str>,
 ) -> Result<(), Issues> {

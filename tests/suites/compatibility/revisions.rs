@@ -97,10 +97,10 @@ fn a_link_to_a_revision_is_shared_with_its_engine() {
 
 #[test]
 fn the_page_opens_a_revision_and_shares_it_whole() {
-    let source = Source::LinkWithRevisions {
+    let source = Source::Link {
         query: "?lab=start&older=50/s&e=1".to_owned(),
         fragment: String::new(),
-        lab: lab_with_control("current").text(),
+        lab: Some(Ok(lab_with_control("current").text())),
         revisions: vec![(1, lab_with_control("older").text())],
     };
     let opened = source.open().expect("it opens");

@@ -48,8 +48,7 @@ fn open_source(
     show: Callback<InitialLink>,
 ) {
     let load_error = source.as_ref().err().cloned();
-    let source =
-        source.unwrap_or(Source::Link { query: String::new(), fragment: String::new(), lab: None });
+    let source = source.unwrap_or(Source::link("", ""));
     let listener_client = client.clone();
     client.set_listener(Callback::from(move |report| match edit_result(report) {
         Some(EditResult::Opened(link)) => show.emit(InitialLink {
@@ -132,16 +131,8 @@ pub(crate) async fn fetch_source(query: String, fragment: String) -> Result<Sour
         },
     };
     let revisions = fetch_revisions(&query, &fragment, &base_url).await.map_err(load_error)?;
-    if revisions.is_empty() || matches!(lab, Some(Err(_))) {
-        return Ok(Source::Link { query, fragment, lab });
-    }
-    let lab = lab.and_then(Result::ok);
-    Ok(Source::LinkWithRevisions {
-        query,
-        fragment,
-        lab: lab.unwrap_or_else(|| presets::first().text.to_owned()),
-        revisions,
-    })
+    let lab = lab.or((!revisions.is_empty()).then(|| Ok(presets::first().text.to_owned())));
+    Ok(Source::Link { query, fragment, lab, revisions })
 }
 
 /// Fetches the lab revisions that a link may need, as `(engine version, scenario text)` pairs.

@@ -274,10 +274,7 @@ impl PendingEdits {
                 self.record_input(name, text, issues.0.first().map(|issue| issue.problem.clone()));
                 Effects::new()
             }
-            EditCommand::Open(
-                Source::Link { query, fragment, .. }
-                | Source::LinkWithRevisions { query, fragment, .. },
-            ) => {
+            EditCommand::Open(Source::Link { query, fragment, .. }) => {
                 effects![ErrorsMessage::LoadFailed(LoadError::unreadable(query, fragment, issues))]
             }
             EditCommand::Open(Source::File { name, .. }) => {

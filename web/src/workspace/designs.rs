@@ -126,11 +126,9 @@ impl SavedDesign {
 /// Wraps scenario text as a link if it fits, or else as a file. A link is preferred because it opens even if its settings conflict.
 fn link_or_file_source(text: String) -> Source {
     match read_json(text.as_bytes()) {
-        Ok(value) if text.len() <= MAX_LINK_BYTES => Source::Link {
-            query: String::new(),
-            fragment: format!("s1={}", pack(&value)),
-            lab: None,
-        },
+        Ok(value) if text.len() <= MAX_LINK_BYTES => {
+            Source::link("", &format!("s1={}", pack(&value)))
+        }
         _ => Source::File { name: "Saved design".to_owned(), text },
     }
 }

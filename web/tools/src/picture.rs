@@ -92,7 +92,7 @@ mod tests {
     fn each_frame_of_a_drag_has_the_number_of_its_own_run() {
         let query =
             |attempts| format!("lab=start&rate=20/s&tiles=amplification&attempts={attempts}");
-        let source = Source::Link { query: query(2), fragment: String::new(), lab: None };
+        let source = Source::link(&query(2), "");
         let slider = source.open().unwrap().first.0.control("attempts").unwrap().clone();
         let options = PictureOptions {
             controls: Vec::new(),

@@ -234,6 +234,7 @@ fn failure_report(finding: &Counterexample) -> Found {
             query: query.to_owned(),
             fragment: fragment.to_owned(),
             lab: Some(Ok(link.original.text())),
+            revisions: Vec::new(),
         },
     }
 }

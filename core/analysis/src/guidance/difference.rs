@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::advisor::Advice;
 use super::effect::MeasuredEffect;
-use crate::experiment::seeds::{Design, RunResults};
+use crate::experiment::seeds::Design;
 
 /// A design before and after a fix, optionally with the same fault added to both.
 #[derive(Clone, Debug)]
@@ -22,10 +22,6 @@ pub struct FixTrial {
     pub scenarios: [Document; 2],
     designs: [Design; 2],
 }
-
-/// The results before and after a fix, one pair per seed.
-#[cfg(test)]
-pub(crate) type PairedRuns = Vec<(RunResults, RunResults)>;
 
 /// The metrics that a fix improves or worsens, from simulating the scenario with and without the fix.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -38,33 +34,6 @@ pub struct Difference {
     pub better: Vec<String>,
     /// A description of each metric that the fix worsens.
     pub worse: Vec<String>,
-}
-
-/// Measures a fix on the scenario as written. If nothing improves, measures it again with a fault that exposes the mistake. `run` runs a
-/// trial on all seeds.
-///
-/// # Errors
-/// If the scenario has changed since the advice was given.
-#[cfg(test)]
-pub(crate) fn measure_fix(
-    document: &Document,
-    advice: &Advice,
-    run: impl Fn(&FixTrial) -> PairedRuns,
-) -> Result<Vec<(FixTrial, Difference)>, Issues> {
-    let measure = |trial: FixTrial| {
-        let (before, after): (Vec<_>, Vec<_>) = run(&trial).into_iter().unzip();
-        let effect = MeasuredEffect::from_results(
-            &before,
-            &after,
-            trial.designs[0].plan(),
-            advice.key_metrics,
-        );
-        let difference = trial.describe_effect(&effect, after.len() as u32);
-        (trial, difference)
-    };
-    let as_written = measure(FixTrial::for_advice(document, advice)?);
-    let with_fault = as_written.0.with_fault(advice).filter(|_| as_written.1.better.is_empty());
-    Ok([as_written].into_iter().chain(with_fault.map(measure)).collect())
 }
 
 /// The number of seeds, at most 10, on which a fix can be measured within a budget of `events`. Each seed needs up to four runs.
@@ -104,12 +73,6 @@ impl FixTrial {
         let duration = Unit::Seconds.print(duration.as_secs());
         trial.fault_description = Some(format!("{} for {duration}", fault.label));
         Some(trial)
-    }
-
-    /// Simulates the scenario before and after the fix with the same `seed`, and returns `(before, after)`.
-    pub fn run(&self, seed: u32) -> (RunResults, RunResults) {
-        let [before, after] = &self.designs;
-        (before.run(seed), after.run(seed))
     }
 
     /// Describes an effect that was measured in this trial.

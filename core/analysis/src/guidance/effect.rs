@@ -115,7 +115,7 @@ impl MeasuredEffect {
         Self { inconclusive_reasons: vec![reason], ..Self::default() }
     }
 
-    pub(super) fn from_results(
+    fn from_results(
         before: &[RunResults],
         after: &[RunResults],
         plan: &Plan,

@@ -18,8 +18,6 @@ pub(crate) mod stress;
 pub use crate::diagnosis::failure::{Failure, diagnose};
 pub use assessment::{Assessment, Rating, assess, ranked};
 pub use design::design;
-#[cfg(test)]
-use difference::measure_fix;
 pub use difference::{Difference, FixTrial, affordable_seeds};
 pub use fix::{FixReport, fix};
 pub use simulator::{Job, Simulator};

@@ -124,6 +124,11 @@ pub fn decode(bytes: &[u8]) -> Result<String, InputError> {
     }
 }
 
+/// True if a file starts with a byte order mark.
+pub fn has_byte_order_mark(bytes: &[u8]) -> bool {
+    encoding_rs::Encoding::for_bom(bytes).is_some()
+}
+
 /// Decodes the first bytes of any file, for recognising its format. Invalid bytes become replacement characters.
 pub(crate) fn lossy_text(head: &[u8]) -> String {
     UTF_8.decode(head).0.into_owned()

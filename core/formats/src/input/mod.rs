@@ -10,7 +10,7 @@ mod tree;
 pub mod yaml;
 
 pub(crate) use decode::lossy_text;
-pub use decode::{Decoder, decode};
+pub use decode::{Decoder, decode, has_byte_order_mark};
 pub use error::{Choice, InputError, ambiguous};
 pub use open::{Opened, open};
 pub use scenario::{scenario, scenario_json};

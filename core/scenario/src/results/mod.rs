@@ -42,6 +42,8 @@ pub struct Declaration {
     pub(crate) is_biased_by_closed_loops: bool,
     /// The words before the metric's name in a sentence. By default, a count is a "number of", and other units take "the".
     pub(crate) article: Option<Article>,
+    /// The words for a verdict in a sentence, if they are not its name followed by "check".
+    pub(crate) check_phrase: Option<&'static str>,
     /// True if the name starts with a proper noun, which keeps its capital in a sentence.
     pub(crate) is_proper_noun: bool,
 }
@@ -139,6 +141,7 @@ const fn metric(id: &'static str, family: Family) -> Declaration {
         size_metric: None,
         is_biased_by_closed_loops: false,
         article: None,
+        check_phrase: None,
         is_proper_noun: false,
     }
 }
@@ -186,6 +189,10 @@ impl Declaration {
 
     const fn with_article(self, article: Article) -> Self {
         Self { article: Some(article), ..self }
+    }
+
+    const fn called(self, phrase: &'static str) -> Self {
+        Self { check_phrase: Some(phrase), ..self }
     }
 
     const fn proper_noun(self) -> Self {

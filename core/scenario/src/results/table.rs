@@ -199,7 +199,10 @@ pub(super) static RESULTS: &[Declaration] = &[
     verdict("writes-follow-reads", WrongData),
     verdict("causal-reads", WrongData),
     verdict("bounded-staleness", WrongData).explained_by(&[Harm::StaleReads]),
-    verdict("nothing-lost", DataLoss).explained_by(&[Harm::LostWrites]).sized_by("writes_lost"),
+    verdict("nothing-lost", DataLoss)
+        .called("durability check")
+        .explained_by(&[Harm::LostWrites])
+        .sized_by("writes_lost"),
     verdict("election-safety", WrongData)
         .explained_by(&[Harm::SplitMajorities, Harm::BrokenAgreement]),
     verdict("leader-completeness", WrongData)
@@ -217,7 +220,7 @@ pub(super) static RESULTS: &[Declaration] = &[
         .explained_by(&[Harm::LostUpdates, Harm::ResurrectedItems])
         .sized_by("updates_lost"),
     verdict("all-or-compensated", WrongData).explained_by(&[Harm::AbandonedSagas, Harm::TornSagas]),
-    verdict("money-conserved", WrongData),
+    verdict("money-conserved", WrongData).called("conservation check"),
     verdict("nothing-stuck", WrongData).needs(Recovery),
     verdict("serializable", WrongData).explained_by(&[Harm::Anomalies]).sized_by("anomalies"),
     verdict("rules-hold", WrongData),
@@ -227,7 +230,10 @@ pub(super) static RESULTS: &[Declaration] = &[
     verdict("data-at-home", WrongData),
     verdict("both-or-neither", WrongData),
     verdict("atomic", WrongData),
-    verdict("nobody-in-doubt", WrongData).sized_by("left_in_doubt").needs(Recovery),
+    verdict("nobody-in-doubt", WrongData)
+        .called("check for in-doubt transactions")
+        .sized_by("left_in_doubt")
+        .needs(Recovery),
     verdict("no-event-lost", DataLoss).explained_by(&[Harm::LostEvents]).sized_by("events_lost"),
     verdict("no-event-twice", WrongData)
         .explained_by(&[Harm::RepeatedEvents])
@@ -235,6 +241,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     verdict("events-in-order", WrongData),
     verdict("exactly-once", WrongData).explained_by(&[Harm::LostEvents, Harm::RepeatedEvents]),
     verdict("rows-and-events", WrongData)
+        .called("atomicity check")
         .explained_by(&[Harm::UnpublishedRows, Harm::PhantomEvents])
         .sized_by("rows_untold")
         .needs(Recovery),
@@ -243,15 +250,18 @@ pub(super) static RESULTS: &[Declaration] = &[
         .sized_by("orders_torn")
         .needs(Recovery),
     verdict("replay-equals-state", WrongData)
+        .called("consistency check")
         .explained_by(&[Harm::WrongStates])
         .sized_by("wrong_states"),
     verdict("projections-whole", WrongData).needs(Recovery),
-    verdict("no-crash-loop", Resilience).needs(Recovery),
+    verdict("no-crash-loop", Resilience).called("check for crash loops").needs(Recovery),
     verdict("one-leader", WrongData),
     verdict("breaker-legal", Other),
     verdict("conservation", Other),
     verdict("littles-law", Other).proper_noun(),
-    verdict("recovers", Resilience).needs(FaultAndRecovery),
+    verdict("recovers", Resilience).called("recovery check").needs(FaultAndRecovery),
     verdict("contained", Resilience),
-    verdict("no-forgery", WrongData).sized_by("forgeries_accepted"),
+    verdict("no-forgery", WrongData)
+        .called("check for forged requests")
+        .sized_by("forgeries_accepted"),
 ];

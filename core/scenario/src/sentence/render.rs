@@ -165,7 +165,8 @@ fn noun_phrase(id: &str, name: &str, unit: Option<Unit>) -> (&'static str, Strin
         initial.make_ascii_lowercase();
     }
     let Some(unit) = unit else {
-        return check_phrase(&noun);
+        let phrase = declaration.and_then(|result| result.check_phrase);
+        return ("the", phrase.map_or_else(|| format!("{noun} check"), str::to_owned));
     };
     let usual = if unit == Unit::Count { Article::Number } else { Article::The };
     let article = match declaration.and_then(|result| result.article).unwrap_or(usual) {
@@ -175,15 +176,6 @@ fn noun_phrase(id: &str, name: &str, unit: Option<Unit>) -> (&'static str, Strin
         Article::Share => "the share of",
     };
     (article, noun)
-}
-
-/// Shortens the name of a check to the property that it tests, or else to the harm that it looks for.
-fn check_phrase(name: &str) -> (&'static str, String) {
-    match name.split_once(" of ").or_else(|| name.split_once(" after ")) {
-        Some(("absence" | "rejection" | "resolution", harm)) => ("the check for", harm.to_owned()),
-        Some((property, _)) => ("the", format!("{property} check")),
-        None => ("the", format!("{name} check")),
-    }
 }
 
 pub(super) fn metric_phrase(metric: &Metric) -> Sentence {

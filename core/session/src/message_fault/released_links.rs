@@ -24,7 +24,7 @@ fn open(row: &Value) -> (Document, u32) {
 
 fn open_address(address: &str) -> (Document, u32) {
     let (query, fragment) = Link::parts(address);
-    let source = Source::Link { query: query.to_owned(), fragment: fragment.to_owned(), lab: None };
+    let source = Source::link(query, fragment);
     let (design, seed) = source.open().unwrap().first;
     (Document::parse(design.text()).unwrap(), seed)
 }

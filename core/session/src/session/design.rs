@@ -258,15 +258,6 @@ pub enum Source {
         fragment: String,
         /// JSON text of the lab (example scenario) that the URL names, or the lookup error; `None` if the lab is built into the binary.
         lab: Option<Result<String, String>>,
-    },
-    /// A URL that names a lab (example scenario) with earlier revisions.
-    LinkWithRevisions {
-        /// The query string, after `?`.
-        query: String,
-        /// The fragment, after `#`.
-        fragment: String,
-        /// JSON text of the example scenario's current revision.
-        lab: String,
         /// The `(engine version, scenario text)` of each revision that [`Link::revisions_of`] lists.
         revisions: Vec<(u32, String)>,
     },
@@ -280,6 +271,12 @@ pub enum Source {
 }
 
 impl Source {
+    /// A link that needs no fetched lab.
+    pub fn link(query: &str, fragment: &str) -> Self {
+        let (query, fragment) = (query.to_owned(), fragment.to_owned());
+        Self::Link { query, fragment, lab: None, revisions: Vec::new() }
+    }
+
     /// Parses the link or file.
     ///
     /// # Errors
@@ -294,40 +291,25 @@ impl Source {
 /// # Errors
 /// Every validation error in the file or the lab, or that the link was cut off.
 pub fn source_link(source: &Source) -> Result<Link, Issues> {
-    if let Source::Link { query, fragment, .. }
-    | Source::LinkWithRevisions { query, fragment, .. } = source
-    {
-        check_complete(query, fragment)?;
-    }
-    let link = match source {
-        Source::Link { query, fragment, lab } => match lab {
-            None => Link::open(query, fragment),
-            Some(lookup) => {
-                let lab_document = match lookup {
-                    Ok(text) => Ok(Document::parse(text)?),
-                    Err(message) => Err(message.clone()),
-                };
-                Link::open_with(query, fragment, |_| lab_document, &[])
-            }
-        },
-        Source::LinkWithRevisions { query, fragment, lab, revisions } => {
-            let lab = Document::parse(lab)?;
+    match source {
+        Source::Link { query, fragment, lab, revisions } => {
+            check_complete(query, fragment)?;
             let mut parsed_revisions = Vec::new();
             for (engine, text) in revisions {
                 parsed_revisions.push((*engine, Document::parse(text)?));
             }
-            Link::open_with(query, fragment, |_| Ok(lab), &parsed_revisions)
+            let open = |lab| Link::open_with(query, fragment, |_| lab, &parsed_revisions);
+            let link = match lab {
+                None => Link::open(query, fragment),
+                Some(Ok(text)) => open(Ok(Document::parse(text)?)),
+                Some(Err(message)) => open(Err(message.clone())),
+            };
+            Ok(retimed_link(link, query))
         }
         Source::File { text, .. } => {
-            Link::to(parse_runnable(text).map_err(|issues| located(text, issues))?)
+            Ok(Link::to(parse_runnable(text).map_err(|issues| located(text, issues))?))
         }
-    };
-    Ok(match source {
-        Source::Link { query, .. } | Source::LinkWithRevisions { query, .. } => {
-            retimed_link(link, query)
-        }
-        Source::File { .. } => link,
-    })
+    }
 }
 
 /// Parses a scenario and checks that it can be planned.

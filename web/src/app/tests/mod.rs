@@ -264,8 +264,7 @@ fn a_link_restores_the_view() {
 #[test]
 fn opening_a_lab_keeps_user_preferences() {
     let state = start_lab().after(Action::Speed(2.0));
-    let other_lab =
-        Source::Link { query: "lab=load-balancing".to_owned(), fragment: String::new(), lab: None };
+    let other_lab = Source::link("lab=load-balancing", "");
     let state = state.after(Action::Open(other_lab, HistoryMode::Push));
     assert_eq!(state.settings.lab(), Some("load-balancing"));
     assert_eq!((state.playback.speed(state.design()), state.runs.newest_id()), (2.0, 2));

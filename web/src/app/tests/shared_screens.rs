@@ -241,11 +241,6 @@ fn differences(sender: &Rc<State>, lab: &Document) -> Vec<String> {
     found
 }
 
-/// A known gap: the link of an own design lacks the design that its story was written for, so its recipient gets the step's answer after any change.
-fn is_changed_race_of_own_story(state: &State) -> bool {
-    state.settings.lab().is_none() && state.race.is_of_step() && !state.place().is_described_run()
-}
-
 fn check_sequences(seeds: impl IntoIterator<Item = u64>) {
     let lagging = json!({ "mode": "leader-follower", "replicas": 3, "reads": "any" });
     let mut labs = [json!({ "kind": "store" }), json!({ "kind": "store", "replication": lagging })]
@@ -272,9 +267,6 @@ fn check_sequences(seeds: impl IntoIterator<Item = u64>) {
         let (mut state, lab) = starts[seed as usize % starts.len()].clone();
         for _ in 0..=choose(4) {
             state = act(state, &mut choose);
-        }
-        if is_changed_race_of_own_story(&state) {
-            continue;
         }
         problems
             .extend(differences(&state, lab).iter().map(|text| format!("sequence {seed}: {text}")));
@@ -328,7 +320,7 @@ fn a_picture_of_an_own_design_holds_its_link_only_on_request() {
     assert!(includes_link(&drag(Rc::clone(&opened), "global.load", "2")));
     let address = guessed_design();
     let (query, fragment) = Link::parts(&address);
-    let source = Source::Link { query: query.to_owned(), fragment: fragment.to_owned(), lab: None };
+    let source = Source::link(query, fragment);
     assert!(!includes_link(&opened.after(Action::Open(source, HistoryMode::Push))));
 }
 
@@ -336,7 +328,7 @@ fn a_picture_of_an_own_design_holds_its_link_only_on_request() {
 fn a_cut_link_replaces_no_open_design() {
     let opened = visit(&own_design());
     for query in ["e=9&seed=2", "lab=start&v=2&latency=14m"] {
-        let source = Source::Link { query: query.to_owned(), fragment: String::new(), lab: None };
+        let source = Source::link(query, "");
         let state = Rc::clone(&opened).after(Action::Open(source, HistoryMode::Push));
         assert!(
             state.design() == opened.design() && state.errors.load_error().is_some(),

@@ -42,7 +42,7 @@ fn reloaded(state: &Rc<State>) -> Rc<State> {
         Rc::new(open(&Link::follow(&address_bar_link(state)).unwrap())).process_requests();
     if content["scenario"] != page.design().json() {
         let fragment = format!("s1={}", pack(&stored_design(state)));
-        let link = Source::Link { query: String::new(), fragment, lab: None };
+        let link = Source::link("", &fragment);
         page = page.after(Action::Open(link, HistoryMode::Replace));
     }
     page.after(Action::SetOwnership(Ownership {

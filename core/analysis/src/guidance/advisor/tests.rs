@@ -6,7 +6,7 @@ use netsplit_labs::presets;
 use serde_json::{Map, Value, json};
 
 use super::*;
-use crate::guidance::measure_fix;
+use crate::guidance::{Job, Simulator, assess};
 
 /// Seeds on which both designs run.
 const SEEDS: u32 = 5;
@@ -87,10 +87,9 @@ fn each_fix_improves_the_metrics_of_its_rule() {
     for case in cases["mistakes"].as_array().unwrap() {
         let flawed_design = with_changes(&lint_free_design(), &case["mistake"]);
         let advice = advise(&flawed_design).unwrap().swap_remove(0);
-        let differences = measure_fix(&flawed_design, &advice, |trial| {
-            (1..=SEEDS).map(|seed| trial.run(seed)).collect()
-        })
-        .unwrap();
+        let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+        let simulator = Simulator::new(SEEDS, f64::INFINITY, &run_jobs);
+        let differences = assess(&flawed_design, &advice, &simulator).trials;
         let expected = case["better"].as_str().unwrap();
         let mut improvements = differences.iter().flat_map(|(_, difference)| &difference.better);
         let sentences: Vec<_> =

@@ -14,9 +14,7 @@ use super::syntax::{Entry, Node, Source};
 /// resolves to its nearest existing ancestor, or else to the document's first entry. If the text does not parse, every range is
 /// `0..0`.
 pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> {
-    let (mark, body) = super::split_byte_order_mark(text);
-    let offset = mark.len();
-    let parsed = super::parse_raw(body).ok().and_then(|value| Some((Source::parse(body)?, value)));
+    let parsed = super::parse_raw(text).ok().and_then(|value| Some((Source::parse(text)?, value)));
     let locate = |path: &str| {
         let (source, value) = parsed.as_ref()?;
         let entry = find_entry(&source.root, value, &source_path(value, path))
@@ -27,7 +25,7 @@ pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> 
         };
         let length =
             source.without_comments[start..end.min(source.line_end(start))].trim_end().len();
-        Some(offset + start..offset + start + length)
+        Some(start..start + length)
     };
     paths.iter().map(|path| locate(path.as_ref()).unwrap_or_default()).collect()
 }

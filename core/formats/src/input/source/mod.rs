@@ -41,20 +41,14 @@ use syntax::Source;
 /// # Errors
 /// If `text` does not parse, or the edited text would not parse to `after`.
 pub fn update_source(text: &str, after: &Document) -> Result<String, InputError> {
-    let (mark, body) = split_byte_order_mark(text);
-    let source_value = parse_raw(body)?;
+    let source_value = parse_raw(text)?;
     let before = Document::from_value(source_value.clone()).map_err(|issues| issues.to_string())?;
     let target = spelling::restore_spellings(&source_value, before.value(), after.value());
-    let edited = rewrite(body, source_value, &target).ok_or_else(|| {
+    rewrite(text, source_value, &target).ok_or_else(|| {
         "cannot apply this change without reformatting the scenario; edit its text instead"
             .to_owned()
-    })?;
-    Ok(format!("{mark}{edited}"))
-}
-
-/// A source text is the user's own, so unlike decoded text it may start with a byte order mark.
-fn split_byte_order_mark(text: &str) -> (&str, &str) {
-    text.split_at(if text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 })
+            .into()
+    })
 }
 
 /// Prints a scenario as compact YAML, with standard key names in reading order.

@@ -7,17 +7,15 @@ use netsplit_labs::presets;
 use super::*;
 
 fn document(text: &str) -> Document {
-    Document::from_value(parse_raw(split_byte_order_mark(text).1).unwrap()).unwrap()
+    Document::from_value(parse_raw(text).unwrap()).unwrap()
 }
 
 /// For each `(before, after)` pair, asserts that updating `before` to the value of `after` produces exactly the text `after`.
 fn assert_edits(prefix: &str, cases: &[(&str, &str)]) {
     for (before, after) in cases {
-        for (bom, newline, final_newline) in
-            [("", "\n", "\n"), ("", "\n", ""), ("\u{feff}", "\r\n", "\n")]
-        {
+        for (newline, final_newline) in [("\n", "\n"), ("\n", ""), ("\r\n", "\n")] {
             let [before, after] = [before, after]
-                .map(|text| format!("{bom}{prefix}{text}{final_newline}").replace('\n', newline));
+                .map(|text| format!("{prefix}{text}{final_newline}").replace('\n', newline));
             assert_eq!(update_source(&before, &document(&after)), Ok(after), "{before}");
         }
     }
