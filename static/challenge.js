@@ -1,7 +1,7 @@
 // The goals, grade and hints of a challenge. web/src/lesson/challenge.rs sets the attributes and executes the commands.
 
 /**
- * @typedef {{ name: string, runs: ["yes" | "no" | "undecided", string | null][], warnings?: string[] }} Requirement
+ * @typedef {{ name: string, runs: ["yes" | "no" | "undecided", string | null][] }} Requirement
  * @typedef {{ grade?: { passed: boolean, requirements: Requirement[] }, locked?: string, problems?: string[] }} Result
  * @typedef {{ path: string, min?: unknown, max?: unknown }} Editable
  * @typedef {{ editable: Editable[], hints?: string[], explanation?: string }} Rules
@@ -41,8 +41,7 @@ function resultCell(requirement) {
   const runs = requirement?.runs ?? [];
   const [outcome] = runs.find(([own]) => own !== "yes") ?? runs[0] ?? ["undecided"];
   const [symbol, word] = OUTCOMES[outcome];
-  const className = requirement?.warnings?.length ? "undecided" : outcome;
-  return element("td", { className }, element("b", { role: "img", ariaLabel: word }, symbol), ` ${runs[0]?.[1] ?? word}`);
+  return element("td", { className: outcome }, element("b", { role: "img", ariaLabel: word }, symbol), ` ${runs[0]?.[1] ?? word}`);
 }
 
 /**
@@ -166,8 +165,7 @@ class Challenge extends HTMLElement {
       this.#report("refused", "This design could not be graded.");
       this.#outcome.append(element("ul", { className: "refused" }, ...problems.map(item)));
     } else if (grade.passed) {
-      const caveat = grade.requirements.some(({ warnings }) => warnings?.length) ? " See the warnings beside the goals." : "";
-      this.#report("passed", `Solved. Every goal is met on all ${grade.requirements[0].runs.length} seeds.${caveat}`);
+      this.#report("passed", `Solved. Every goal is met on all ${grade.requirements[0].runs.length} seeds.`);
       this.#drawSuccess(before.grade?.requirements ?? [], grade.requirements);
     } else {
       this.#report("failed", "Not solved yet. Every goal must be met on every seed. Select a seed to see its run.");
@@ -222,14 +220,13 @@ class Challenge extends HTMLElement {
   }
 
   /** @type {(label: string, requirement: Requirement) => HTMLElement} */
-  #goal(label, { name, runs, warnings = [] }) {
+  #goal(label, { name, runs }) {
     const goal = element("li", {}, label, " ", element("data", { value: name }));
     const miss = runs.findIndex(([outcome]) => outcome !== "yes");
     if (runs.length) {
       const [outcome] = runs[Math.max(miss, 0)];
-      goal.prepend(element("b", { className: warnings.length ? "undecided" : outcome, role: "img", ariaLabel: OUTCOMES[outcome][1] }, OUTCOMES[outcome][0]));
+      goal.prepend(element("b", { className: outcome, role: "img", ariaLabel: OUTCOMES[outcome][1] }, OUTCOMES[outcome][0]));
     }
-    goal.append(...warnings.map((text) => element("small", { className: "warning" }, `Warning: ${text}`)));
     if (miss < 0) return goal;
     const [outcome, value] = runs[miss];
     const passes = runs.filter(([own]) => own === "yes").length;

@@ -18,11 +18,6 @@ fn grade_solution(challenge: &Document, solution: &Document) -> Result<Grade, Is
     grade(challenge, solution, &|_| ())
 }
 
-fn passed_with_warning(grade: &Grade) -> bool {
-    let mut requirements = grade.requirements.iter();
-    grade.passed && requirements.any(|requirement| !requirement.warnings.is_empty())
-}
-
 /// Applies a setting or a workspace edit.
 fn apply_step(document: &Document, step: &str) -> Result<Document, Issues> {
     if let Some((name, value)) = step.split_once('=') {
@@ -123,10 +118,7 @@ fn only_solutions_pass_when_their_links_are_graded() {
                     let link = Link::follow(&link.address())?;
                     grade_solution(&link.original, &link.document)
                 });
-                if !result
-                    .as_ref()
-                    .is_ok_and(|grade| grade.passed == passes && !passed_with_warning(grade))
-                {
+                if !result.as_ref().is_ok_and(|grade| grade.passed == passes) {
                     mismatches.push(format!("{id}, {steps}: {result:?}"));
                 }
             }

@@ -35,50 +35,16 @@ fn metric_value(summary: &Summary, id: &str) -> f64 {
     value.unwrap_or_else(|| panic!("{id} has no value"))
 }
 
-fn warnings(summary: &Summary) -> Vec<String> {
-    let mut notices = summary.notices.clone();
-    notices.retain(|notice| notice.starts_with("Warning for "));
-    notices
-}
-
 #[test]
 fn confidence_bounds_match_the_binomial_distribution() {
-    let is_close = |actual: f64, expected: f64| (actual / expected - 1.0).abs() < 0.001;
-    // Without a miss, (1 - bound)^n = 5 %.
-    for requests in [10, 611, 1_000_000] {
-        let expected = 1.0 - libm::pow(0.05, 1.0 / requests as f64);
-        assert!(is_close(confidence::upper_bound(requests, 0), expected));
+    // Without a miss, (1 - bound)^n = 5 %. In the Poisson limit, 10 events exclude a mean of 16.962.
+    let without_miss =
+        [10, 611, 1_000_000].map(|count| (count, 0, 1.0 - libm::pow(0.05, 1.0 / count as f64)));
+    let with_misses = [(100, 5, 0.10225), (1_000_000, 10, 16.962e-6)];
+    for (requests, misses, bound) in without_miss.into_iter().chain(with_misses) {
+        assert!(confidence::excludes(requests, misses, 1.001 * bound), "{requests}");
+        assert!(!confidence::excludes(requests, misses, 0.999 * bound), "{requests}");
     }
-    assert!(is_close(confidence::upper_bound(100, 5), 0.10225));
-    // The Poisson limit: 10 events exclude a mean of 16.962.
-    assert!(is_close(confidence::upper_bound(1_000_000, 10), 16.962e-6));
-    let needed_requests =
-        confidence::required_sample_size(611, 0, 1e-4).expect("a run can be long enough");
-    assert!(is_close(needed_requests, libm::log(0.05) / libm::log(1.0 - 1e-4)));
-    assert_eq!(confidence::required_sample_size(1000, 10, 0.01), None);
-}
-
-#[test]
-fn a_design_that_just_misses_its_slo_rarely_passes_without_a_warning() {
-    let scenario = service_scenario(&json!([{ "fail": { "500": "1.1%" } }]), "availability >= 99%");
-    let runs: Vec<_> =
-        (1..=100_u32).into_par_iter().map(|seed| run_summary(&scenario, seed)).collect();
-    let passing_runs = runs.iter().filter(|run| run.objectives[0].holds == CheckOutcome::Yes);
-    assert!(passing_runs.clone().count() >= 25);
-    assert!(passing_runs.filter(|run| warnings(run).is_empty()).count() <= 5);
-}
-
-#[test]
-fn the_advised_duration_removes_the_warning() {
-    let mut scenario = service_scenario(&json!([{ "work": "5ms" }]), "availability >= 99.9%");
-    let short_run = run_summary(&scenario, 1);
-    assert!(
-        warnings(&short_run)[0].ends_with("raise `duration` to 31 s."),
-        "{:?}",
-        short_run.notices
-    );
-    scenario["duration"] = json!("31s");
-    assert_eq!(warnings(&run_summary(&scenario, 1)), [""; 0]);
 }
 
 /// Up to three tiers at 30 % to 80 % utilisation, above a store, a broker or nothing.
@@ -128,9 +94,7 @@ fn at_most_two_percent_of_healthy_designs_get_a_warning(sample: Sample) {
     let warning_for_seed = |seed| {
         let run = run_summary(&healthy_design(seed), seed);
         let passes = run.objectives.iter().all(|slo| slo.holds == CheckOutcome::Yes);
-        let warnings = warnings(&run);
-        (!passes || !warnings.is_empty())
-            .then(|| format!("{seed}: {warnings:?} {:?}", run.objectives))
+        (!passes).then(|| format!("{seed}: {:?}", run.objectives))
     };
     let warned_designs: Vec<_> =
         sample.select(1..=200_u32).into_par_iter().filter_map(warning_for_seed).collect();

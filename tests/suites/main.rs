@@ -39,6 +39,7 @@ mod deliveries;
 #[cfg(not(target_arch = "wasm32"))]
 mod diagnosis;
 #[cfg(not(target_arch = "wasm32"))]
+mod doubts;
 mod evidence;
 #[cfg(not(target_arch = "wasm32"))]
 mod explanations;

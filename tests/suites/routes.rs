@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_base::caveat::CaveatCode;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_checker::verdicts::checker::{CheckOptions, check};
 use netsplit_engine::recording::accesses::accesses as recorded_accesses;
@@ -185,13 +184,8 @@ fn a_failover_loses_the_commits_of_two_phase_commit_unless_replication_is_synchr
     }
 }
 
-fn warning_codes(design: &Value) -> Vec<CaveatCode> {
-    let caveats = run(design).summary.caveats;
-    caveats.iter().filter(|caveat| caveat.slo.is_some()).map(|caveat| caveat.code).collect()
-}
-
 #[test]
-fn a_copy_that_never_arrives_makes_responses_stale_and_a_pass_warn() {
+fn a_copy_that_never_arrives_makes_responses_stale() {
     let nodes = json!({
         "origin": { "kind": "store", "replication": { "mode": "raft" } }, "copy": { "kind": "store" },
         "bus": { "kind": "broker", "topics": { "saved": { "to": ["sink"] } } },
@@ -200,22 +194,20 @@ fn a_copy_that_never_arrives_makes_responses_stale_and_a_pass_warn() {
     let write = json!([{ "call": "origin" }, { "publish": "saved", "to": "bus" }]);
     let mut design = design(&json!([{ "call": "copy" }]), &write, &nodes, &DATA_SLOS);
     design["faults"] = json!([{ "fault": "crash", "target": "sink", "at": "0s" }]);
-    assert_eq!(results(&design), [CheckOutcome::Yes, CheckOutcome::No, CheckOutcome::No]);
-    assert!(warning_codes(&design).contains(&CaveatCode::OutsideScope));
+    assert_eq!(results(&design), [CheckOutcome::No; 3]);
 }
 
 #[test]
-fn a_lost_asynchronous_write_makes_a_pass_of_durability_warn() {
+fn a_lost_asynchronous_write_fails_durability() {
     let nodes =
         json!({ "db": { "kind": "store", "replication": { "mode": "raft", "first_leader": 1 } } });
     let call = json!([{ "call": "db" }]);
     let mut design = design(&call, &json!([{ "async": [call] }]), &nodes, &["nothing-lost"]);
     design["calls"] = json!({ "app->db": { "timeout": "200ms" } });
     design["faults"] = json!([{ "fault": "errors", "target": "db", "at": "2s", "duration": "1s", "ratio": "50%" }]);
-    assert_eq!(results(&design), [CheckOutcome::Yes]);
-    assert!(warning_codes(&design).contains(&CaveatCode::OutsideScope));
+    assert_eq!(results(&design), [CheckOutcome::No]);
     design["nodes"]["app"]["handlers"]["write"] = call;
-    assert!(!warning_codes(&design).contains(&CaveatCode::OutsideScope));
+    assert_eq!(results(&design), [CheckOutcome::Yes]);
 }
 
 #[test]

@@ -108,12 +108,13 @@ fn meets_all_slos(name: &str, summary: &Summary) -> bool {
     !has_outcome(CheckOutcome::No)
 }
 
-/// A lab may show a warning only if one of its answers explains warnings.
+/// A lab may show an SLO with a warning only if one of its answers says that the SLO is inconclusive.
 fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
-    let is_lesson = tries.iter().any(|step| step.answer.contains("warning"));
+    let is_lesson = tries.iter().any(|step| step.answer.contains("inconclusive"));
+    let has_failure = summary.outcome() == CheckOutcome::No;
     for slo in &summary.objectives {
-        let warning = summary.caveats_of(Some(&slo.want)).find(|_| slo.holds == CheckOutcome::Yes);
-        assert!(is_lesson || warning.is_none(), "{name}: {warning:?}");
+        let warning = summary.warning(&slo.want);
+        assert!(is_lesson || has_failure || warning.is_none(), "{name}: {warning:?}");
     }
 }
 

@@ -4,6 +4,7 @@ mod caveats;
 mod documents;
 
 use netsplit_analysis::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results, run_claims};
+use netsplit_base::caveat::Caveat;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
@@ -16,7 +17,7 @@ use crate::arguments::Claims;
 use crate::markdown::is_markdown;
 use crate::progress::Progress;
 use crate::{output, source};
-use caveats::ClaimCaveats;
+use caveats::format_notices;
 
 /// The result of one claim, as it is printed.
 #[derive(Serialize)]
@@ -30,8 +31,7 @@ struct ClaimReport {
     seeds: u32,
     undecided: u32,
     default_seed_agrees: bool,
-    #[serde(flatten)]
-    caveats: ClaimCaveats,
+    caveats: Vec<Caveat>,
 }
 
 /// Tests claims. Returns true if all hold.
@@ -58,7 +58,7 @@ fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
         let results = test_claims(&lab, &link.document, claims.seeds)?;
         let first_report_index = reports.len();
         reports.extend(
-            results.into_iter().map(|(result, warnings)| claim_report(&lab, result, warnings)),
+            results.into_iter().map(|(result, caveats)| claim_report(&lab, result, caveats)),
         );
         if !claims.json {
             let claim_lines: String =
@@ -93,16 +93,16 @@ fn test_claims(
     lab: &str,
     document: &Document,
     seeds: Option<u32>,
-) -> Result<Vec<(ClaimResult, ClaimCaveats)>, Issues> {
+) -> Result<Vec<(ClaimResult, Vec<Caveat>)>, Issues> {
     let groups = ClaimGroup::all(document, |claim| seeds.unwrap_or(claim.seeds))?;
     let tasks: Vec<_> =
         groups.iter().flat_map(|group| group.seeds().map(move |seed| (group, seed))).collect();
     let progress = Progress::bar(lab, tasks.len(), "runs");
     let run_task =
         |(group, seed): &(&ClaimGroup, u32)| progress.run_step(|| run_claims(group, *seed));
-    let (runs, caveats): (Vec<_>, Vec<_>) = tasks.par_iter().map(run_task).unzip();
+    let outcomes: Vec<_> = tasks.par_iter().map(run_task).collect();
     drop(progress);
-    let runs = runs.concat();
+    let runs: Vec<_> = outcomes.iter().flat_map(|(runs, _)| runs).copied().collect();
     let claims = &document.scenario()?.claims;
     let results = claim_results(claims, &runs);
     for (claim, result) in results.iter().enumerate().filter(|(_, result)| !result.holds) {
@@ -116,17 +116,12 @@ fn test_claims(
     }
     let mut shown_notices = Vec::new();
     let attach_caveats = |(index, result): (usize, ClaimResult)| {
-        let all_caveats = caveats.iter().flatten();
-        let run_caveats: Vec<_> =
-            all_caveats.filter_map(|(claim, run)| (*claim == index).then_some(run)).collect();
-        let passed_slo = claims[index].holds.as_ref().filter(|_| result.holds);
-        let mut claim_caveats = passed_slo
-            .map(|slo| ClaimCaveats::for_passed_slo(slo, &run_caveats))
-            .unwrap_or_default();
-        for notice in run_caveats.into_iter().flat_map(|run| &run.notices) {
+        let of_claim = outcomes.iter().filter(|(runs, _)| runs.iter().any(|it| it.claim == index));
+        let mut claim_caveats = Vec::new();
+        for notice in of_claim.flat_map(|(_, caveats)| caveats) {
             if !shown_notices.contains(&notice) {
                 shown_notices.push(notice);
-                claim_caveats.add_notice(notice.clone());
+                claim_caveats.push(notice.clone());
             }
         }
         (result, claim_caveats)
@@ -134,7 +129,7 @@ fn test_claims(
     Ok(results.into_iter().enumerate().map(attach_caveats).collect())
 }
 
-fn claim_report(lab: &str, result: ClaimResult, caveats: ClaimCaveats) -> ClaimReport {
+fn claim_report(lab: &str, result: ClaimResult, caveats: Vec<Caveat>) -> ClaimReport {
     ClaimReport {
         caveats,
         lab: lab.to_owned(),
@@ -157,7 +152,7 @@ fn format_claim(report: &ClaimReport) -> String {
         "  {outcome}  {pass_rate} of {seeds_text}{}  {}\n{}",
         failure_reason(report),
         output::sanitize_line(&report.says),
-        report.caveats.format_lines()
+        format_notices(&report.caveats)
     )
 }
 
@@ -192,7 +187,7 @@ mod tests {
             undecided: 2,
         };
         assert_eq!(
-            format_claim(&claim_report("start", result, ClaimCaveats::default())),
+            format_claim(&claim_report("start", result, Vec::new())),
             "  failed  50.0 % of 10 seeds (needs 95.00 %, inconclusive on 2, not on seed 1)  It holds.\n"
         );
     }

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use netsplit_analysis::diagnosis::answer::{Diagnosis, MAX_EVENTS_TO_TRACE};
+use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis, MAX_EVENTS_TO_TRACE};
+use netsplit_analysis::experiment::other_seeds::{SeedCheck, witness_seed};
 use netsplit_analysis::guidance::Job;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
@@ -42,13 +43,24 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     }
     let is_timed_out = start_deadline_timer(time_limit);
     let finished_run = simulate(plan, simulation, &is_timed_out);
+    let mut settled_run = finished_run.clone();
+    {
+        let _progress = Progress::spinner("trying further seeds");
+        SeedCheck::settle(&mut settled_run, link.seed, &is_timed_out);
+    }
     let mut diagnosis = Diagnosis::default();
     if !run.no_diagnosis {
         diagnosis = diagnose(&link, &finished_run, Depth::Report, &is_timed_out);
     } else if !is_timed_out() {
         diagnosis = Diagnosis::minimal(&finished_run, link.seed);
     }
-    let report = Report::new(&finished_run, &scenario, link.seed, diagnosis);
+    if let Some(seed) = witness_seed(&settled_run.summary)
+        && !run.no_diagnosis
+        && run.sample.is_none()
+    {
+        diagnosis.answers = answers_on_seed(&link, seed, &settled_run, &is_timed_out)?;
+    }
+    let report = Report::new(&settled_run, &scenario, link.seed, diagnosis);
     let write_results = [
         junit.map(|file| files::write(file, &report::junit_xml(&report))),
         markdown.map(|file| files::write(file, &report::markdown_report(&report))),
@@ -65,6 +77,21 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let write_errors = write_results.into_iter().flatten().filter_map(Result::err);
     Issues(write_errors.flat_map(|issues| issues.0).collect())
         .or(report.summary.outcome() == CheckOutcome::Yes)
+}
+
+/// The answers for the SLOs of `settled` that fail on another seed.
+fn answers_on_seed(
+    link: &Link,
+    seed: u32,
+    settled: &runner::Run,
+    is_timed_out: &dyn Fn() -> bool,
+) -> Result<Vec<Answer>, Issues> {
+    let link = Link { seed, ..link.clone() };
+    let run = run_with_progress(&link)?;
+    let mut answers = diagnose(&link, &run, Depth::Causes, is_timed_out).answers;
+    let is_failed = |want: &str| settled.summary.violated().any(|failed| failed == want);
+    answers.retain(|answer| answer.slo.as_deref().is_some_and(is_failed));
+    Ok(answers)
 }
 
 /// Like [`netsplit_scenario::runner::run`], with a progress bar.
@@ -91,7 +118,7 @@ fn simulate(
 /// What a diagnosis is for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Depth {
-    /// A whole report, with the Impact and the other seeds.
+    /// A whole report, with the Impact.
     Report,
     /// Only the answers, however long their causes take to trace.
     Causes,

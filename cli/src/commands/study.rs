@@ -86,17 +86,13 @@ pub(super) fn print_caveats(document: &Document) {
     print_assumptions(design.iter().map(|design| (String::new(), design)), false);
 }
 
-/// Returns the distinct caveats that only a run reveals. Omits assumptions and truncation, which the caller reports, and small samples, because the
-/// caller may run more seeds.
+/// Returns the distinct caveats that only a run reveals. Omits assumptions and truncation, which the caller reports.
 fn run_only_caveats(plan: &Plan, caveats: &[Caveat]) -> Vec<Caveat> {
     let static_caveats = plan_caveats(plan);
     let mut new_caveats = Vec::new();
     for caveat in caveats {
         let notice = caveat.code.with(caveat.text.clone());
-        let is_reported = matches!(
-            notice.code,
-            CaveatCode::Assumption | CaveatCode::Truncated | CaveatCode::SmallSample
-        );
+        let is_reported = matches!(notice.code, CaveatCode::Assumption | CaveatCode::Truncated);
         if !is_reported && !static_caveats.contains(&notice) && !new_caveats.contains(&notice) {
             new_caveats.push(notice);
         }

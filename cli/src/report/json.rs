@@ -41,7 +41,7 @@ pub(crate) struct RunJson<'a> {
     engine: &'a str,
 }
 
-/// The result of an SLO, with warnings if a passing result may be misleading.
+/// The result of an SLO, with the reason if the run meets it and it has not passed.
 #[derive(Serialize)]
 struct SloJson<'a> {
     #[serde(flatten)]
@@ -51,12 +51,8 @@ struct SloJson<'a> {
 
 impl<'a> SloJson<'a> {
     fn new(report: &'a Report, result: &'a ObjectiveResult) -> Self {
-        let warnings = report
-            .summary
-            .caveats_of(Some(&result.want))
-            .map(|warning| warning.text.as_str())
-            .collect();
-        Self { result, warnings }
+        let warning = report.summary.warning(&result.want).map(|warning| warning.text.as_str());
+        Self { result, warnings: Vec::from_iter(warning) }
     }
 }
 

@@ -18,7 +18,7 @@ pub(crate) fn junit_xml(report: &Report) -> String {
     let mut slo_suite = test_suite(format!("{}: objectives", report.title), slo_cases);
     let impact = report.impact.iter().map(|impact| format!("Impact: {}", impact.text));
     let notices: Vec<_> = impact
-        .chain(report.summary.caveats_of(None).map(|notice| format!("Notice: {notice}")))
+        .chain(report.summary.run_notices().map(|notice| format!("Notice: {notice}")))
         .collect();
     if !notices.is_empty() {
         slo_suite.set_system_out(notices.join("\n"));
@@ -40,19 +40,11 @@ fn test_suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite 
     suite
 }
 
-/// Builds the test case for an SLO. Warnings do not fail it: they become properties and `system-out` text, which CI servers display.
+/// Builds the test case for an SLO.
 fn slo_case(slo: &ObjectiveResult, report: &Report) -> TestCase {
     let mut case = test_case(&slo.want, slo.holds, &slo.says);
     if let Some(answer) = report.answer_to(&slo.want) {
         case.status.set_description(super::answer_lines(answer).join("\n"));
-    }
-    let mut output = Vec::new();
-    for warning in report.summary.caveats_of(Some(&slo.want)) {
-        case.add_property(("warning", warning.text.as_str()));
-        output.push(format!("Warning: {warning}"));
-    }
-    if !output.is_empty() {
-        case.set_system_out(output.join("\n"));
     }
     case
 }

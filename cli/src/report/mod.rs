@@ -45,7 +45,6 @@ impl Report {
     pub(crate) fn new(run: &Run, scenario: &Scenario, seed: u32, diagnosis: Diagnosis) -> Self {
         let mut summary = run.summary.clone();
         summary.edit_caveats(|caveats| caveats.extend(diagnosis.caveats));
-        diagnosis.review.amend(&mut summary);
         Self {
             title: scenario.title.clone(),
             key_metric_ids: scenario.story.tiles.clone(),

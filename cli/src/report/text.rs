@@ -5,7 +5,7 @@ use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::counted;
 use netsplit_base::result_names::names_verdict;
 use netsplit_base::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
-use netsplit_scenario::censoring::bound_prefix;
+use netsplit_scenario::censoring::value_text;
 use netsplit_session::session::checks::outcome_word;
 
 use super::Report;
@@ -25,7 +25,7 @@ const MIN_NOTICES: usize = 3;
 #[derive(Clone, Copy)]
 struct Layout {
     is_dense: bool,
-    /// True if the passed SLOs without a warning share one line.
+    /// True if the passed SLOs share one line.
     folds_passes: bool,
     max_notices: usize,
     /// The most SLOs that get their result and answer. The others are only named.
@@ -125,13 +125,13 @@ fn key_metrics(report: &Report) -> Vec<String> {
     }
     let format_metric = |id: &str| {
         let metric = report.summary.metric(id)?;
-        let bound = bound_prefix(metric.is_lower_bound);
-        Some(format!("{id} {bound}{}", format_value(metric.unit, metric.value)))
+        let value = value_text(metric).unwrap_or_else(|| format_value(metric.unit, None));
+        Some(format!("{id} {value}"))
     };
     ids.into_iter().filter_map(format_metric).collect()
 }
 
-/// Writes the SLOs for which the layout has room, and names the others. Failures get room first, and a pass never loses its warning.
+/// Writes the SLOs for which the layout has room, and names the others. Failures get room first.
 fn write_all_slos(out: &mut Terminal, report: &Report, layout: Layout) {
     let slos = &report.summary.objectives;
     let unmet = [CheckOutcome::No, CheckOutcome::Undecided]
@@ -139,9 +139,7 @@ fn write_all_slos(out: &mut Terminal, report: &Report, layout: Layout) {
         .flat_map(|holds| slos.iter().filter(move |slo| slo.holds == holds));
     let with_room: Vec<_> = unmet.take(layout.max_slos).map(|slo| &slo.want).collect();
     let (detailed, named): (Vec<_>, Vec<_>) = slos.iter().partition(|slo| match slo.holds {
-        CheckOutcome::Yes => {
-            !layout.folds_passes || report.summary.caveats_of(Some(&slo.want)).next().is_some()
-        }
+        CheckOutcome::Yes => !layout.folds_passes,
         CheckOutcome::No | CheckOutcome::Undecided => with_room.contains(&&slo.want),
     });
     write_slos(out, report, &detailed);
@@ -177,13 +175,7 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
     let mut printed_changes = Vec::new();
     for (answer, members) in groups {
         for slo in &members {
-            write_slo(out, &report.summary, slo);
-            for warning in report.summary.caveats_of(Some(&slo.want)) {
-                if !printed_warnings.contains(&&warning.text) {
-                    printed_warnings.push(&warning.text);
-                    out.paragraph("    ", Tone::Warning, "warning: ", &warning.to_string());
-                }
-            }
+            write_slo(out, &report.summary, slo, &mut printed_warnings);
         }
         if let Some(mut answer) = answer.cloned() {
             if members.len() > 1 {
@@ -200,11 +192,26 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
     }
 }
 
-fn write_slo(out: &mut Terminal, summary: &Summary, slo: &ObjectiveResult) {
+/// A warning that is among `printed` is not repeated.
+fn write_slo<'a>(
+    out: &mut Terminal,
+    summary: &'a Summary,
+    slo: &ObjectiveResult,
+    printed: &mut Vec<&'a str>,
+) {
     let is_passed_verdict = slo.holds == CheckOutcome::Yes
         && summary.verdicts.iter().any(|verdict| names_verdict(&slo.want, &verdict.id));
-    let text =
-        if is_passed_verdict { slo.want.clone() } else { format!("{}  {}", slo.want, slo.says) };
+    let text = match summary.warning(&slo.want) {
+        _ if is_passed_verdict => slo.want.clone(),
+        Some(warning) if printed.contains(&warning.text.as_str()) => {
+            format!("{}  As above. [{}]", slo.want, warning.code)
+        }
+        Some(warning) => {
+            printed.push(&warning.text);
+            format!("{}  {} [{}]", slo.want, slo.says, warning.code)
+        }
+        None => format!("{}  {}", slo.want, slo.says),
+    };
     out.paragraph("  ", Tone::of(slo.holds), &format!("{}  ", outcome_word(slo.holds)), &text);
 }
 
@@ -234,10 +241,7 @@ fn write_answer(out: &mut Terminal, answer: &Answer) {
 
 /// Writes up to `max` of the notices that bear on the SLOs, or of all. Returns the number of the others.
 fn write_notices(out: &mut Terminal, report: &Report, is_verbose: bool, max: usize) -> usize {
-    let warns = |notice: &Caveat| {
-        report.summary.caveats.iter().any(|other| other.slo.is_some() && other.text == notice.text)
-    };
-    let notices = report.summary.caveats_of(None).filter(|notice| !warns(notice));
+    let notices = report.summary.run_notices();
     let (printed, omitted): (Vec<_>, Vec<_>) =
         notices.partition(|notice| is_verbose || bears_on_result(notice, report));
     out.blank_line();
@@ -253,9 +257,9 @@ fn bears_on_result(notice: &Caveat, report: &Report) -> bool {
     let needs_explanation =
         slos.is_empty() || slos.iter().any(|slo| slo.holds != CheckOutcome::Yes);
     match notice.code {
-        CaveatCode::UnsetDefault | CaveatCode::HiddenCause => needs_explanation,
+        CaveatCode::Setting | CaveatCode::Truncated => true,
         CaveatCode::ModelLimit | CaveatCode::PageLimit => false,
-        _ => true,
+        _ => needs_explanation,
     }
 }
 

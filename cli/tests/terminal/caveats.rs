@@ -130,18 +130,6 @@ fn a_counterexample_reports_its_duplicate_write() {
 }
 
 #[test]
-fn fresh_reads_without_a_guarantee_get_a_notice() {
-    for (reads, is_weak) in [("leader-local", true), ("read-index", false)] {
-        let text = scenario_yaml(
-            &format!("app: {{ kind: store, replication: {{ mode: raft, reads: {reads} }} }}"),
-            "slos: [linearizable]\ncalls: { users->app: { timeout: 500ms } }\nfaults: [{ fault: network-partition, from: [leader:app], at: 5s }]",
-        );
-        let notices = caveat_messages(&run(&text, &["--json"]).json(), "model-limit");
-        assert_eq!(notices.contains("allows stale reads"), is_weak, "{notices}");
-    }
-}
-
-#[test]
 fn the_unset_default_notice_follows_the_main_cause() {
     let store =
         |replication: &str| format!("app: {{ kind: store, replication: {{ {replication} }} }}");
@@ -214,16 +202,11 @@ fn a_run_without_slos_names_the_cause_of_its_failures_and_its_window() {
 }
 
 #[test]
-fn a_passed_slo_warns_about_unexercised_behaviour() {
-    let two_phase_nodes = SAGA_NODES.replace("steps", "protocol: two-phase, steps");
-    let with_request_type = scenario_yaml(&two_phase_nodes, "requests: { pay: {} }")
-        .replace("loop:", "mix: { requests: [pay] }, loop:");
+fn an_slo_is_inconclusive_until_its_fault_is_measured() {
     let scenario_with_fault = |keys: &str| {
         scenario_yaml(SERVICE_NODES, &format!("warm_up: 3s\nfaults: [{{ target: app, {keys} }}]"))
     };
     for (text, warning, fix) in [
-        (scenario_yaml(SAGA_NODES, ""), "`mix: { reads: 0% }`", "workload.users.mix.reads=0%"),
-        (with_request_type, "`operation: write`", "requests.pay.operation=write"),
         (
             scenario_with_fault("fault: outages, at: 0s, mttf: 1h, mttr: 1s"),
             "drew no outage",
@@ -238,6 +221,7 @@ fn a_passed_slo_warns_about_unexercised_behaviour() {
     ] {
         let text = text + "slos: [availability >= 99%]";
         let slo = &run(&text, &["--json"]).json()["objectives"][0];
+        assert_eq!(slo["holds"], "undecided");
         assert!(slo["warnings"].to_string().contains(warning), "{text}: {slo}");
         assert_eq!(
             caveat_messages(&run(&text, &["--json", "--set", fix]).json(), "not-exercised"),
@@ -268,7 +252,7 @@ fn every_output_prints_notices_and_warnings_with_their_codes() {
         run_with_stdin(&["claims", "-", "--seeds", "2"], lab.as_bytes()).stdout,
         run_with_stdin(&["why", "-"], text.as_bytes()).stderr,
     ] {
-        for expected_text in ["read as 100%", "bare-threshold", "starts at 30s", "setting"] {
+        for expected_text in ["has no unit", "starts at 30s", "not-exercised"] {
             assert!(
                 output.contains(expected_text) && !output.contains('\x1b'),
                 "{expected_text}: {output}"

@@ -24,7 +24,7 @@ fn a_claim_that_fails_exits_with_1() {
         output.json()[1],
         json!({
             "lab": "-", "says": "False.", "holds": false, "outcome": "no", "share": 0.0, "needed": 1.0,
-            "seeds": 2, "undecided": 0, "default_seed_agrees": false, "warnings": [], "caveats": []
+            "seeds": 2, "undecided": 0, "default_seed_agrees": false, "caveats": []
         })
     );
     let text = run_with_stdin(&["claims", "-", "--seeds", "2"], scenario.as_bytes()).stdout;

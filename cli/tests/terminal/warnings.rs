@@ -1,56 +1,41 @@
-//! Every output format shows the warnings on passed SLOs and the cost of incidents.
+//! Every output format shows the one outcome of an SLO, and the cost of incidents.
 
 use std::fs;
 
 use serde_json::json;
 
 use crate::doc_pages::pages;
-use crate::harness::{
-    CliOutput, netsplit, run_with_stdin, scenario_with_value, small_scenario, write_temp_file,
-};
-
-const SAMPLE_WARNING: &str = "The sample is too small to confirm this SLO.";
-
-/// Runs a command on the small scenario, whose 100 requests cannot confirm 99 %.
-fn run_small_sample(arguments: &[&str]) -> CliOutput {
-    run_with_stdin(arguments, small_scenario().to_string().as_bytes())
-}
+use crate::harness::{netsplit, run_with_stdin, scenario_with_value, write_temp_file};
 
 #[test]
-fn a_warning_follows_its_slo_and_does_not_change_the_exit_code() {
+fn every_format_reads_the_outcome_of_the_further_seeds() {
+    let store = "{ kind: store, replication: { mode: leader-follower, replicas: 2, lag: 200ms } }";
+    let text = format!(
+        "v: 1\nduration: 8s\nnodes: {{ users: {{ kind: client }}, db: {store} }}\nworkload: {{ users: {{ loop: open, to: db, rate: 20/s, mix: {{ reads: 50% }} }} }}\n\
+        faults: [{{ fault: crash, target: \"leader:db\", at: 4.6s }}]\nslos: [nothing-lost]"
+    );
+    let run = |arguments: &[&str]| run_with_stdin(arguments, text.as_bytes());
+    let json = run(&["run", "-", "--json"]).json();
+    assert_eq!(
+        (&json["summary"]["writes_lost"], &json["objectives"][0]["holds"]),
+        (&json!(0.0), &json!("no"))
+    );
+    assert_eq!(json["diagnosis"][0]["slo"], "nothing-lost");
+    let seed = json["objectives"][0]["failing_seed"].to_string();
+    assert!(
+        run(&["run", "-", "--json", "--seed", &seed]).json()["summary"]["writes_lost"].as_f64()
+            > Some(0.0)
+    );
+
     let [junit, markdown] = ["warning.xml", "warning.md"].map(|name| write_temp_file(name, b""));
-    // Further seeds would confirm the pass.
-    assert!(!run_small_sample(&["run", "-"]).stdout.contains("warning:"));
-    let run = |flags: &[&str]| run_small_sample(&[&["run", "-", "--no-diagnosis"], flags].concat());
-    let text = run(&["--junit", &junit, "--markdown", &markdown]);
-    assert_eq!(text.exit_code, 0, "{}", text.stderr);
-    let mut lines = text.stdout.lines();
-    lines.find(|line| line.contains("passed  availability >= 99%"));
-    let next_line = lines.next().expect("a line follows").trim_start();
-    assert!(next_line.starts_with(&format!("warning: {SAMPLE_WARNING}")), "{}", text.stdout);
-
-    let slo = &run(&["--json"]).json()["objectives"][0];
-    assert_eq!(slo["holds"], "yes");
-    assert!(slo["warnings"][0].as_str().unwrap().starts_with(SAMPLE_WARNING));
-
-    let junit = fs::read_to_string(junit).unwrap();
-    assert!(junit.contains(&format!("<system-out>Warning: {SAMPLE_WARNING}")), "{junit}");
-    assert!(!junit.contains("<failure") && !junit.contains("<error"));
-
-    let markdown = fs::read_to_string(markdown).unwrap();
-    let mut rows = markdown.lines();
-    let row = rows.find(|row| row.starts_with("| passed, with a **warning** | availability"));
-    assert!(row.is_some_and(|row| row.contains("too small")), "{markdown}");
-}
-
-#[test]
-fn claims_pool_their_seeds() {
-    // Confirming 99 % takes 299 requests without a failure.
-    let warnings = |seeds| {
-        run_small_sample(&["claims", "-", "--json", "--seeds", seeds]).json()[0]["warnings"].clone()
-    };
-    assert!(warnings("2")[0].as_str().unwrap().ends_with(" seeds."));
-    assert_eq!(warnings("5"), json!([]));
+    let output = run(&["run", "-", "--no-diagnosis", "--junit", &junit, "--markdown", &markdown]);
+    assert_eq!(output.exit_code, 1);
+    let [junit, markdown] = [junit, markdown].map(|file| fs::read_to_string(file).unwrap());
+    assert!(junit.contains("<failure") && markdown.contains("failed"), "{junit}{markdown}");
+    let picture = run(&["render", "-", "--stage"]).stdout;
+    for text in [output.stdout, junit, markdown, picture] {
+        assert!(text.contains(&format!("fails on seed {seed}")), "{text}");
+    }
 }
 
 #[test]
@@ -78,7 +63,12 @@ fn the_scenarios_of_the_manual_get_no_warning() {
     for page in pages() {
         for (_, text) in page.blocks.iter().filter(|block| block.0 == "json") {
             let output = run_with_stdin(&["run", "-"], text.as_bytes());
-            assert!(!output.stdout.contains("warning:"), "{}: {}", page.path, output.stdout);
+            assert!(
+                !output.stdout.contains("  inconclusive  "),
+                "{}: {}",
+                page.path,
+                output.stdout
+            );
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Caveats: the warnings and notices that qualify the results of a run.
+//! Caveats: the reasons why an SLO that a run meets has not passed, and the notices on a whole run.
 
 use std::fmt;
 
@@ -20,21 +20,27 @@ pub enum CaveatCode {
     AssumedSafeguard,
     /// A setting has no effect, or probably not the intended one.
     Setting,
-    /// An SLO's threshold has no unit.
+    /// An SLO's threshold has no unit, or is beyond 100 %.
     BareThreshold,
     /// The main cause of a harm rests on a value that the scenario does not set.
     UnsetDefault,
     /// The measurement misses a fault or the steps of a transaction.
     NotExercised,
-    /// An SLO on data passes, but the run has stale responses, lost writes or races that it does not cover.
+    /// The run has a race that the checks of its stores cannot see.
     OutsideScope,
+    /// The settings of a node cannot give the guarantee.
+    WeakSettings,
+    /// A latency omits work that has failed.
+    UncountedFailures,
     /// No metric shows a cause.
     HiddenCause,
     /// The run depends on a simplification of the model.
     ModelLimit,
-    /// An SLO passes on this seed, and fails on another.
+    /// An SLO is met on this seed, and missed on another.
     OtherSeeds,
-    /// Too few requests confirm an SLO.
+    /// No further seed has been tried yet.
+    Pending,
+    /// All seeds together have too few requests to decide an SLO.
     SmallSample,
     /// The run has not reached a steady state.
     GrowingBacklog,
@@ -55,7 +61,7 @@ impl fmt::Display for CaveatCode {
     }
 }
 
-/// A warning on an SLO that the run meets, or a notice on a whole run.
+/// A warning, which says why an SLO that the run meets has not passed, or a notice on a whole run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Caveat {
     /// The kind of caveat.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::caveat::Caveat;
+use crate::caveat::{Caveat, CaveatCode};
 use crate::panel::StateTimeline;
 use crate::topology::Topology;
 use crate::unit::Unit;
@@ -63,6 +63,8 @@ pub struct Metric {
     pub is_lower_bound: bool,
     /// Unit of the value.
     pub unit: Unit,
+    /// The decimals to add to the usual ones, so that the printed value is on the right side of every SLO's bound.
+    pub extra_decimals: u8,
     /// Help text that defines how the metric is computed.
     pub definition: String,
     /// Direction in which the value improves.
@@ -245,8 +247,56 @@ pub struct ObjectiveResult {
     pub want: String,
     /// Whether the SLO passed, failed or was inconclusive.
     pub holds: CheckOutcome,
-    /// One sentence on what was measured.
+    /// What was measured, after the warning if there is one.
     pub says: String,
+    /// The requests behind an SLO that limits a ratio of them.
+    pub sample: Option<Sample>,
+    /// Another seed on which the SLO fails, if this run meets it.
+    pub failing_seed: Option<u32>,
+}
+
+/// The measured requests of one or more runs, against one SLO.
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Sample {
+    /// The number of requests.
+    pub requests: u64,
+    /// The requests that miss the SLO, or may still do so.
+    pub misses: u64,
+    /// The ratio of requests that may miss the SLO.
+    pub allowed_miss_ratio: f64,
+}
+
+impl Sample {
+    /// True if the misses are within the allowed ratio.
+    pub fn is_met(self) -> bool {
+        self.misses as f64 <= self.allowed_miss_ratio * self.requests as f64 + 1e-9
+    }
+}
+
+impl ObjectiveResult {
+    /// A result without a sample.
+    pub fn new(want: impl Into<String>, holds: CheckOutcome, says: String) -> Self {
+        Self { want: want.into(), holds, says, sample: None, failing_seed: None }
+    }
+
+    /// True if the SLO fails on the run's own seed.
+    pub fn fails_in_run(&self) -> bool {
+        self.holds == CheckOutcome::No && self.failing_seed.is_none()
+    }
+
+    /// Makes the SLO inconclusive for the reason in `doubt`, and returns that reason as its warning.
+    pub fn doubt(&mut self, doubt: Caveat) -> Caveat {
+        self.holds = CheckOutcome::Undecided;
+        self.says = format!("{} In this run: {}", doubt.text, self.says);
+        Caveat { slo: Some(self.want.clone()), ..doubt }
+    }
+}
+
+impl Metric {
+    /// The number and the unit symbol of the value, such as `("412", "ms")`.
+    pub fn parts(&self) -> Option<(String, &'static str)> {
+        Some(self.unit.parts_with(self.value?, self.extra_decimals))
+    }
 }
 
 /// Time span during which a fault is active.
@@ -292,9 +342,19 @@ impl Summary {
         self.notices = self.caveats.iter().filter_map(Caveat::notice).collect();
     }
 
-    /// The warnings on an SLO or, for `None`, the notices on the whole run.
-    pub fn caveats_of<'a>(&'a self, slo: Option<&'a str>) -> impl Iterator<Item = &'a Caveat> {
-        self.caveats.iter().filter(move |caveat| caveat.is_about(slo))
+    /// The notices on the whole run.
+    pub fn run_notices(&self) -> impl Iterator<Item = &Caveat> {
+        self.caveats.iter().filter(|caveat| caveat.is_about(None))
+    }
+
+    /// The reason why an SLO that the run meets has not passed.
+    pub fn warning(&self, slo: &str) -> Option<&Caveat> {
+        self.caveats.iter().find(|caveat| caveat.is_about(Some(slo)))
+    }
+
+    /// True if the SLO's warning has this code.
+    pub fn has_warning(&self, slo: &str, code: CaveatCode) -> bool {
+        self.warning(slo).is_some_and(|warning| warning.code == code)
     }
 
     /// The combined outcome of all objectives (SLOs). A run that stopped early is at best inconclusive.

@@ -34,21 +34,45 @@ impl Unit {
 
     /// Formats a value and returns the number and unit symbol separately, such as `("412", "ms")`.
     pub fn parts(self, value: f64) -> (String, &'static str) {
+        self.parts_with(value, 0)
+    }
+
+    /// Like [`Self::parts`], with more decimals than usual.
+    pub fn parts_with(self, value: f64, extra_decimals: u8) -> (String, &'static str) {
+        let (scale, decimals, symbol) = self.notation(value);
+        let decimals = decimals + usize::from(extra_decimals);
+        if self == Self::Dollars {
+            let sign = if value < 0.0 { "-" } else { "" };
+            return (format!("{sign}${}", format_fixed(value.abs(), decimals)), symbol);
+        }
+        (format_fixed(value * scale, decimals), symbol)
+    }
+
+    /// The fewest extra decimals with which `value` is printed on its own side of `bound`.
+    pub fn decimals_to_separate(self, value: f64, bound: f64) -> u8 {
+        const MAX_EXTRA: u8 = 6;
+        let tolerance = 1e-11 * bound.abs();
+        let side = |number: f64| ((number - bound).abs() > tolerance).then_some(number > bound);
+        let (scale, decimals, _) = self.notation(value);
+        let separates = |extra: &u8| {
+            let factor = (0..decimals + usize::from(*extra)).fold(scale, |factor, _| factor * 10.0);
+            side((value * factor).round() / factor) == side(value)
+        };
+        (0..MAX_EXTRA).find(separates).unwrap_or(MAX_EXTRA)
+    }
+
+    /// The factor, the number of decimals and the symbol with which a value is printed.
+    fn notation(self, value: f64) -> (f64, usize, &'static str) {
+        let significant = |scale: f64, symbol| (scale, significant_decimals(value * scale), symbol);
         match self {
-            Self::Share => (format_fixed(value * 100.0, percentage_decimals(value)), "%"),
-            Self::Seconds if value.abs() >= 1.0 => (format_significant(value), "s"),
-            Self::Seconds if value.abs() >= 0.001 || value == 0.0 => {
-                (format_significant(value * 1e3), "ms")
-            }
-            Self::Seconds => (format_significant(value * 1e6), "\u{b5}s"),
-            Self::PerSecond => (format_significant(value), "/s"),
-            Self::Count => (format_fixed(value, 0), ""),
-            Self::Times => (format_fixed(value, 2), "x"),
-            Self::Dollars => {
-                let sign = if value < 0.0 { "-" } else { "" };
-                let decimals = if value.abs() < 100.0 { 2 } else { 0 };
-                (format!("{sign}${}", format_fixed(value.abs(), decimals)), "")
-            }
+            Self::Share => (100.0, percentage_decimals(value), "%"),
+            Self::Seconds if value.abs() >= 1.0 => significant(1.0, "s"),
+            Self::Seconds if value.abs() >= 0.001 || value == 0.0 => significant(1e3, "ms"),
+            Self::Seconds => significant(1e6, "\u{b5}s"),
+            Self::PerSecond => significant(1.0, "/s"),
+            Self::Count => (1.0, 0, ""),
+            Self::Times => (1.0, 2, "x"),
+            Self::Dollars => (1.0, if value.abs() < 100.0 { 2 } else { 0 }, ""),
         }
     }
 }
@@ -67,12 +91,12 @@ fn percentage_decimals(value: f64) -> usize {
     }
 }
 
-/// Formats a value with three significant digits, or as an integer from 100 up.
-fn format_significant(value: f64) -> String {
+/// The decimals that give three significant digits, or an integer from 100 up.
+fn significant_decimals(value: f64) -> usize {
     match value.abs() {
-        size if size >= 99.95 || size == 0.0 => format_fixed(value, 0),
-        size if size >= 9.995 => format_fixed(value, 1),
-        _ => format_fixed(value, 2),
+        size if size >= 99.95 || size == 0.0 => 0,
+        size if size >= 9.995 => 1,
+        _ => 2,
     }
 }
 
@@ -98,6 +122,21 @@ fn format_fixed(value: f64, decimals: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_value_near_a_bound_is_printed_on_its_own_side() {
+        for (unit, value, bound, expected) in [
+            (Unit::Share, 0.998_96, 0.999, "99.896"),
+            (Unit::Share, 0.999, 0.999, "99.90"),
+            (Unit::Share, 0.5, 0.999, "50.0"),
+            (Unit::Seconds, 0.250_4, 0.25, "250.4"),
+            (Unit::Seconds, 0.250_6, 0.250_8, "250.6"),
+            (Unit::Dollars, 300.04, 300.0, "$300.04"),
+        ] {
+            let (number, _) = unit.parts_with(value, unit.decimals_to_separate(value, bound));
+            assert_eq!(number, expected);
+        }
+    }
 
     #[test]
     fn values_are_formatted_with_their_unit_and_precision() {

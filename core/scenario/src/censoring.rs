@@ -69,5 +69,6 @@ pub fn bound_prefix(is_lower_bound: bool) -> &'static str {
 
 /// The value of a metric as text, such as `at least 11.0 s`.
 pub fn value_text(metric: &Metric) -> Option<String> {
-    Some(bound_prefix(metric.is_lower_bound).to_owned() + &metric.unit.print(metric.value?))
+    let (number, symbol) = metric.parts()?;
+    Some(format!("{}{number} {symbol}", bound_prefix(metric.is_lower_bound)).trim_end().to_owned())
 }

@@ -15,6 +15,7 @@ pub mod picture;
 pub(crate) mod results;
 pub mod value;
 
+use netsplit_analysis::experiment::other_seeds::SeedCheck;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_labs::link::Link;
 use netsplit_labs::view::{Pictures, View};
@@ -81,7 +82,8 @@ impl Stage {
         let mut panels = Vec::new();
         for (name, document, seed) in entrants {
             let side = Link { seed, ..Link::to(document.with_limits(link.document.limits())) };
-            let run = runner(&side)?;
+            let mut run = runner(&side)?;
+            SeedCheck::settle(&mut run, seed, &|| false);
             panels.push(Panel {
                 name,
                 document: side.document,

@@ -31,9 +31,9 @@ enum Tone {
 impl Tone {
     fn of(check: &Check<'_>) -> Self {
         match check.holds {
-            _ if check.is_plain_pass() => Self::Passed,
+            CheckOutcome::Yes => Self::Passed,
             CheckOutcome::No => Self::Failed,
-            CheckOutcome::Yes | CheckOutcome::Undecided => Self::Doubtful,
+            CheckOutcome::Undecided => Self::Doubtful,
         }
     }
 

@@ -4,7 +4,7 @@ use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_scenario::censoring::{bound_prefix, has_lower_bound};
 use netsplit_session::screen::scorecard::Tile;
-use netsplit_session::session::checks::{Check, outcome_word};
+use netsplit_session::session::checks::Check;
 
 /// The parts of a value, in reading order. All but the number may be empty.
 #[derive(Default)]
@@ -29,7 +29,8 @@ impl ValueText {
                 has_lower_bound(&run.metrics, &metric.id),
             )
         });
-        Self::changed(metric.unit, (metric.value, metric.is_lower_bound), before)
+        let text = Self::changed(metric.unit, (metric.value, metric.is_lower_bound), before);
+        Self { number: metric.parts().map_or(text.number, |(number, _)| number), ..text }
     }
 
     /// The name and the value of a tile whose SLO is `check`. Without a metric, the value is the SLO's outcome.
@@ -42,7 +43,7 @@ impl ValueText {
         if let Some(metric) = tile.metric.as_ref().and_then(|id| summary.metric(id)) {
             return (metric.name.clone(), Self::of(metric, before));
         }
-        let number = check.map_or("\u{2013}", |check| outcome_word(check.holds)).to_owned();
+        let number = check.map_or("\u{2013}", Check::outcome).to_owned();
         let name = summary.verdict(&tile.subject).map_or(&tile.subject, |verdict| &verdict.name);
         (name.clone(), Self { number, ..Self::default() })
     }

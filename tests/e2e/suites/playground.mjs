@@ -100,7 +100,7 @@ export const tests = {
     await enter(typed(page, "objectives.0.want"), "p99 <= soon");
     await control(page, "objectives.0.want").locator(".refusal", { hasText: "soon" }).waitFor();
     await afterRun(page, () => enter(typed(page, "objectives.0.want"), "p99 <= 1s"));
-    // The warning of a small sample ends when other seeds agree.
+    // A small sample is pending until other seeds agree.
     await page.locator(".verdict[aria-expanded=true]", { hasText: /1s: passed$/ }).waitFor();
   },
 

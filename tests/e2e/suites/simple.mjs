@@ -256,13 +256,27 @@ export const tests = {
     assert.deepEqual(await page.locator(".c-number").evaluateAll((all) => all.map((tile) => tile.dataset.metric)), ["availability", "stale_reads"]);
   },
 
-  "a pass on too few requests is amber, and says why": async (world) => {
-    const scenario = { ...small(), slos: [{ want: "availability >= 99.99%" }] };
+  "an SLO with too few requests is inconclusive, and says why": async (world) => {
+    const scenario = { ...small(), slos: [{ want: "availability >= 99.999%" }] };
     const page = await world.open(`?t=1s#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`);
-    await page.locator(".c-inconclusive").filter({ hasText: "passed with a warning" }).click();
-    assert.match(await page.locator(".c-checks .caution").innerText(), /requests.*\[small-sample\]/);
+    await page.locator(".c-inconclusive").filter({ hasText: "SLO inconclusive" }).click();
+    assert.match(await page.locator(".c-checks ul").innerText(), /one miss in 100,000 requests.*duration/);
     await explore(page, "Metrics");
-    await page.locator(".verdict.warn").filter({ hasText: "passed with a warning" }).waitFor();
+    await page.locator(".verdict.warn").filter({ hasText: "99.999%: inconclusive" }).waitFor();
+  },
+
+  "a guarantee that another seed refutes has failed, and one click shows that seed": async (world) => {
+    const scenario = {
+      v: 1, duration: "8s", slos: ["nothing-lost"],
+      nodes: { users: { kind: "client" }, db: { kind: "store", replication: { mode: "leader-follower", replicas: 2, lag: "200ms" } } },
+      workload: { users: { loop: "open", to: "db", rate: "20/s", mix: { reads: "50%" } } },
+      faults: [{ fault: "crash", target: "leader:db", at: "4.6s" }],
+    };
+    const page = await world.open(`?t=1s#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`);
+    await page.locator(".c-slo.is-missed").waitFor();
+    await page.getByRole("button", { name: /^Show seed \d$/ }).click();
+    await page.waitForURL(/seed=\d/);
+    await page.getByRole("button", { name: "Find a fix" }).waitFor();
   },
 
   "only a pause puts the time into a link, which then gives a still": async (world) => {

@@ -1,10 +1,8 @@
-//! The Impact of an incident, SLOs on a topic, and passes that are repeated on other seeds.
+//! The Impact of an incident, and SLOs on a topic.
 
 use netsplit_analysis::diagnosis::answer::Diagnosis;
 use netsplit_analysis::diagnosis::review::{Impact, Review, ReviewJob};
 use netsplit_analysis::guidance::Job;
-use netsplit_base::caveat::{Caveat, CaveatCode};
-use netsplit_base::summary::CheckOutcome;
 use netsplit_labs::presets;
 use netsplit_scenario::evaluation::harm_list::Victim;
 use netsplit_scenario::results::Damage;
@@ -25,21 +23,19 @@ fn text(scenario: &Value) -> String {
     impact.text.to_string()
 }
 
-/// The review of `netsplit run`, which the page's sliced one must equal, and the caveats that it leaves.
-fn review(scenario: &Value, seed: u32) -> (Review, Vec<Caveat>) {
-    let document = document(scenario);
-    let run = labs::run(&document, seed);
+#[test]
+fn the_sliced_review_of_the_page_equals_that_of_the_command() {
+    let mut scenario = design(&json!([{ "call": "target" }]), &json!({ "kind": "store" }));
+    scenario["faults"] = json!([{ "fault": "crash", "target": "target", "at": "3s" }]);
+    let document = document(&scenario);
+    let run = labs::run(&document, 1);
     let mut diagnosis = Diagnosis::default();
     let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-    diagnosis.review_and_experiment(&document, (&run, seed), &run_jobs, &|| false);
-    let mut summary = run.summary.clone();
-    let mut job = ReviewJob::new(run, seed);
-    assert_eq!(
-        std::iter::repeat_with(|| job.advance(5000)).flatten().next(),
-        Some(diagnosis.review.clone())
-    );
-    diagnosis.review.amend(&mut summary);
-    (diagnosis.review, summary.caveats)
+    diagnosis.review_and_experiment(&document, (&run, 1), &run_jobs, &|| false);
+    assert!(diagnosis.review.impact.is_some());
+    let mut job = ReviewJob::new(run, 1);
+    let sliced = std::iter::repeat_with(|| job.advance(5000)).flatten().next();
+    assert_eq!(sliced, Some(diagnosis.review));
 }
 
 /// Only the requests of the type `order` call `target`.
@@ -189,65 +185,6 @@ fn an_slo_can_name_a_topic() {
     scenario["slos"] = json!(["event_p99 of biled <= 1s"]);
     let problem = runner::plan(&document(&scenario)).expect_err("no such topic").to_string();
     assert!(problem.contains("topic") && problem.contains("billed"), "{problem}");
-}
-
-#[test]
-fn a_lucky_pass_names_the_seeds_that_fail() {
-    let replication =
-        json!({ "mode": "leader-follower", "replicas": 2, "lag": "50ms", "timeout": "1s" });
-    let mut scenario = design(
-        &json!([{ "call": "target" }]),
-        &json!({ "kind": "store", "replication": replication }),
-    );
-    scenario["workload"]["users"]["arrivals"] = json!("poisson");
-    scenario["faults"] = json!([{ "fault": "crash", "target": "leader:target", "at": "3s" }]);
-    scenario["slos"] = json!(["nothing-lost"]);
-    let loses = |seed| {
-        let run = labs::run(&document(&scenario), seed);
-        run.summary.metric("writes_lost").and_then(|metric| metric.value) > Some(0.0)
-    };
-    let lucky = (1..40).find(|seed| !loses(*seed)).expect("some seed loses nothing");
-    let unlucky =
-        (lucky + 1..lucky + 8).find(|seed| loses(*seed)).expect("a later seed loses a write");
-    let (_, caveats) = review(&scenario, lucky);
-    let warning =
-        caveats.iter().find(|caveat| caveat.code == CaveatCode::OtherSeeds).expect("a warning");
-    assert!(
-        warning.is_about(Some("nothing-lost"))
-            && warning.text.contains(&format!("with seed {unlucky},")),
-        "{warning}"
-    );
-}
-
-#[test]
-fn a_small_sample_is_dropped_only_if_the_seeds_confirm_the_pass() {
-    // Without a failure, 95 % confidence takes 299 requests for 99 %, and 2,995 for 99.9 %. Eight seeds have 179 each.
-    for (slo, is_confirmed) in [("availability >= 99%", true), ("availability >= 99.9%", false)] {
-        let mut scenario = design(&json!([{ "call": "target" }]), &json!({ "kind": "store" }));
-        scenario["slos"] = json!([slo]);
-        let (_, caveats) = review(&scenario, 1);
-        let warning = caveats.iter().find(|caveat| caveat.code == CaveatCode::SmallSample);
-        assert_eq!(warning.is_none(), is_confirmed, "{caveats:?}");
-        assert!(
-            warning.is_none_or(|warning| warning.text.contains("0 of 1,432 requests")),
-            "{caveats:?}"
-        );
-    }
-}
-
-#[test]
-fn a_small_sample_that_another_seed_refutes_keeps_both_warnings() {
-    let mut scenario =
-        design(&json!([{ "call": "target" }]), &service(&json!([{ "fail": { "500": "1%" } }])));
-    scenario["slos"] = json!(["availability >= 99%"]);
-    let passes =
-        |seed| labs::run(&document(&scenario), seed).summary.outcome() == CheckOutcome::Yes;
-    let lucky =
-        (1..40).find(|seed| passes(*seed) && !passes(seed + 1)).expect("a pass before a failure");
-    let (_, caveats) = review(&scenario, lucky);
-    for code in [CaveatCode::SmallSample, CaveatCode::OtherSeeds] {
-        assert!(caveats.iter().any(|caveat| caveat.code == code), "{caveats:?}");
-    }
 }
 
 #[test]

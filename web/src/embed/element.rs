@@ -1,6 +1,6 @@
 //! Connects an embed to its `<netsplit-lab>` element: applies the element's attribute changes and reports results to it.
 
-use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::Summary;
 use netsplit_base::time::Span;
 use netsplit_labs::link::completeness::is_boundary_name;
 use netsplit_labs::link::is_view_name;
@@ -108,8 +108,7 @@ fn result_json(state: &State, design: &Design, summary: &Summary) -> Value {
     }
     for slo in &summary.objectives {
         result["objectives"][slo.want.as_str()] = outcome_word(slo.holds).into();
-        let warnings =
-            summary.caveats_of(Some(&slo.want)).filter(|_| slo.holds == CheckOutcome::Yes);
+        let warnings = summary.warning(&slo.want).into_iter();
         result["warnings"][slo.want.as_str()] =
             warnings.map(|caveat| caveat.text.clone()).collect();
     }

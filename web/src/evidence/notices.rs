@@ -1,6 +1,5 @@
 //! Notices about the run, and the reasons why a scenario is invalid.
 
-use netsplit_base::caveat::Caveat;
 use netsplit_base::params::Issue;
 use netsplit_scenario::scenario::standard_path;
 use yew::prelude::*;
@@ -11,11 +10,6 @@ pub(crate) const STALE_RESULTS_NOTICE: &str = "The current settings are invalid.
 
 /// The number of notices shown before the rest are collapsed.
 const VISIBLE_NOTICES: usize = 1;
-
-/// The warnings of an SLO, to show below its result.
-pub(crate) fn warning_list(caveats: &[&Caveat]) -> Html {
-    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::format_notice(&caveat.to_string()) }</p> }) } }
-}
 
 /// Formats a validation error, using the standard key names in its path.
 pub(crate) fn issue_text(issue: &Issue) -> String {
@@ -49,7 +43,7 @@ pub(crate) fn notices(state: &State) -> Html {
     }
     let (visible, collapsed) = messages.split_at(messages.len().min(VISIBLE_NOTICES));
     let list = |text: &[String]| {
-        html! { <ul>{ for text.iter().map(|text| html! { <li key={text.clone()}>{ crate::ui::format_notice(text) }</li> }) }</ul> }
+        html! { <ul>{ for text.iter().map(|text| html! { <li key={text.clone()}>{ text }</li> }) }</ul> }
     };
     html! {
         <div class="notices" role="status">

@@ -7,7 +7,6 @@ use yew::prelude::*;
 
 use super::rows;
 use crate::controls::field::Control;
-use crate::evidence::notices::warning_list;
 use crate::store::{
     Action, Dispatch, EvidenceAction, FieldInput, OpenVerdict, SLO_KEY_PREFIX, StateHandle,
     plain_control,
@@ -58,7 +57,7 @@ fn Checks(props: &ChecksProps) -> Html {
     let mut folded = Vec::new();
     let mut is_unfolded = false;
     for check in &checks(&props.summary) {
-        if check.is_slo || !check.is_plain_pass() || props.is_highlighted(check) {
+        if check.is_slo || !check.has_passed() || props.is_highlighted(check) {
             listed.push(row(check, props));
         } else {
             is_unfolded |= props.is_open(check);
@@ -86,9 +85,9 @@ const OUT_OF_DATE: &str = "out of date";
 fn row(check: &Check<'_>, props: &ChecksProps) -> Html {
     let (class, icon) = match check.holds {
         _ if props.is_stale => ("stale", Icon::Unknown),
-        CheckOutcome::Yes if check.warnings.is_empty() => ("ok", Icon::Good),
+        CheckOutcome::Yes => ("ok", Icon::Good),
         CheckOutcome::No => ("bad", Icon::Bad),
-        CheckOutcome::Yes | CheckOutcome::Undecided => ("warn", Icon::Unknown),
+        CheckOutcome::Undecided => ("warn", Icon::Unknown),
     };
     let is_open = props.is_open(check) && !props.is_stale;
     let key = format!("{}{}", if check.is_slo { SLO_KEY_PREFIX } else { "" }, check.id);
@@ -116,7 +115,6 @@ fn explanation(check: &Check<'_>, props: &ChecksProps) -> Html {
         <div class="evidence">
             <div role="status">
                 <p>{ check.says }</p>
-                { warning_list(&check.warnings) }
                 if let Some(evidence) = check.evidence {
                     if !check.says.contains(&evidence.says) { <p>{ &evidence.says }</p> }
                     <p>{ "The evidence is at " }{ format_time(evidence.at) }{ "." }</p>

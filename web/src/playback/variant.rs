@@ -186,6 +186,13 @@ impl WorkerState {
                     self.finding_count += 1;
                     return self.controls_playback.then_some(Action::Received(response));
                 }
+                Response::Settled(run, findings) => {
+                    let shown = self.completed_run.as_mut().filter(|shown| shown.run == run)?;
+                    findings.amend(shown.change().summary.change());
+                    let result =
+                        VariantResult { job: self.finished_job.clone()?, run: Ok(shown.clone()) };
+                    return Some(Action::Raced(RaceReport::Finished(side, Shared::new(result))));
+                }
                 other => self.read_response(other)?,
             },
         };

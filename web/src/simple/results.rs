@@ -11,7 +11,6 @@ use netsplit_session::session::checks::{Check, checks};
 use yew::prelude::*;
 
 use crate::evidence::change;
-use crate::evidence::notices::warning_list;
 use crate::evidence::value::value_with_previous;
 use crate::store::{Action, Destination, State, StateHandle};
 use crate::ui::icon::Icon;
@@ -51,6 +50,7 @@ fn results(state: &StateHandle, statement: Html) -> Html {
                 } else {
                     { check_summary(state, summary, is_open) }
                 }
+                { seed_button(state, summary) }
                 { change::fix_button(state) }
             </div>
         </section>
@@ -100,10 +100,22 @@ pub(super) fn metric_tile(
     html! { <button type="button" {class} data-metric={metric.id.clone()} {title} aria-expanded={is_open.to_string()} {onclick}>{ content }</button> }
 }
 
+/// The button that opens another seed, on which the selected SLO or else any SLO fails.
+fn seed_button(state: &StateHandle, summary: &Summary) -> Html {
+    let selected = state.screen.scorecard.as_ref().and_then(|card| card.selected.as_deref());
+    let mut refuted = checks(summary);
+    refuted.retain(|check| check.failing_seed.is_some());
+    let check = refuted.iter().find(|check| Some(check.subject()) == selected).or(refuted.first());
+    let Some(seed) = check.and_then(|check| check.failing_seed) else { return Html::default() };
+    let onclick = state.dispatcher().callback(move |_| Action::Seed(seed));
+    html! { <button type="button" class="find-fix" {onclick}>{ format!("Show seed {seed}") }</button> }
+}
+
 /// The button that shows an occurrence of a failed check in the figure. A metric without a measured cause, such as cost, has none.
 fn witness_button(state: &StateHandle, check: &Check<'_>) -> Html {
     let has_witness = check.evidence.is_some() || Harm::of(check.subject()).is_some();
-    if check.holds != CheckOutcome::No || !has_witness || state.race.is_active() {
+    let fails_in_run = check.holds == CheckOutcome::No && check.failing_seed.is_none();
+    if !fails_in_run || !has_witness || state.race.is_active() {
         return Html::default();
     }
     let subject = check.subject().to_owned();
@@ -155,14 +167,14 @@ pub(super) fn check_summary(state: &StateHandle, summary: &Summary, is_open: boo
         _ => topics.pass_line(&selected),
     });
     let line = |check: &Check<'_>| {
-        html! { <li>{ witness_button(state, check) }{ evidence_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }</b>{ check.says }{ warning_list(&check.warnings) }</li> }
+        html! { <li>{ witness_button(state, check) }{ evidence_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }</b>{ check.says }</li> }
     };
     html! {
         <Popup class="c-checks" {is_open}>
             <summary {class}>{ icon.draw() }<span>{ text }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
-                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(&notice.to_string()) }</li> }) }
+                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ notice.to_string() }</li> }) }
             </ul>
         </Popup>
     }

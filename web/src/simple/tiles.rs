@@ -51,8 +51,7 @@ fn chip(state: &StateHandle, check: &Check<'_>, slo: &TileSlo, name: &str) -> Ht
     let (class, icon, outcome) = match check.holds {
         _ if state.lacks_results() => ("is-open", Icon::Unknown, "not checked"),
         CheckOutcome::No => ("is-missed", Icon::Bad, check.outcome()),
-        _ if check.is_plain_pass() => ("is-met", Icon::Good, check.outcome()),
-        CheckOutcome::Yes => ("is-open", Icon::Good, check.outcome()),
+        CheckOutcome::Yes => ("is-met", Icon::Good, check.outcome()),
         CheckOutcome::Undecided => ("is-open", Icon::Unknown, check.outcome()),
     };
     let label = format!("{} for {name}: {outcome}", slo.label);
@@ -65,8 +64,7 @@ fn chip(state: &StateHandle, check: &Check<'_>, slo: &TileSlo, name: &str) -> Ht
             Action::Set { name: path.clone(), text: String::new(), dragging: false }
         })
     });
-    let reasons = check.warnings.iter().map(|warning| format!(" {warning}"));
-    let title = reasons.fold(check.says.to_owned(), |text, reason| text + &reason);
+    let title = check.says.to_owned();
     html! {
         <span class={classes!("c-slo", class)} {title}>
             if state.workspace.is_open() {

@@ -416,6 +416,7 @@ impl State {
                 )]
             }
             Response::Found(finding) => effects![FindingsMessage::Received(Shared::new(*finding))],
+            Response::Settled(run, findings) => effects![RunsMessage::Settled(run, findings)],
             Response::Reviewed(run, review) => effects![RunsMessage::Reviewed(run, review)],
             Response::Amended(amended) => effects![EditsMessage::Amended(amended)],
             Response::Linked { run, stem: Some(stem) } => {

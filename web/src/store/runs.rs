@@ -1,6 +1,7 @@
 //! The runs that the page has requested, and the results that it shows.
 
 use netsplit_analysis::diagnosis::review::{Impact, Review};
+use netsplit_analysis::experiment::other_seeds::SeedFindings;
 use netsplit_base::frame::Frame;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{Metric, Summary};
@@ -63,6 +64,8 @@ pub(super) enum RunsMessage {
     Incident(Shared<Summary>, Vec<Metric>),
     /// The review of the run with this number has arrived.
     Reviewed(u32, Box<Review>),
+    /// Further seeds have settled the passes of the run with this number.
+    Settled(u32, SeedFindings),
     /// The settings are invalid. The previous run stays on screen, and the worker can still be queried about it.
     Refused(Issues),
     WorkerFailed(String),
@@ -97,12 +100,14 @@ impl Runs {
             RunsMessage::Completed(result) => return self.show_results(result),
             RunsMessage::Incident(summary, metrics) => self.incidents.add(summary, &metrics),
             RunsMessage::Reviewed(run, review) if run == self.shown_id => {
-                if let Some(summary) = &mut self.summary {
-                    review.amend(summary.change());
-                }
                 self.impact = review.impact.map(Shared::new);
             }
-            RunsMessage::Reviewed(..) => {}
+            RunsMessage::Settled(run, findings) if run == self.shown_id => {
+                if let Some(summary) = &mut self.summary {
+                    findings.amend(summary.change());
+                }
+            }
+            RunsMessage::Reviewed(..) | RunsMessage::Settled(..) => {}
             RunsMessage::Refused(issues) => self.issues = Shared::new(issues),
             RunsMessage::WorkerFailed(reason) => {
                 self.failure = Some(reason.clone());

@@ -40,16 +40,6 @@ pub(crate) fn select_value(event: &Event) -> String {
     list.map_or_else(String::new, |list| list.value())
 }
 
-/// Rewrites a run notice to refer to a fault by name instead of by scenario path.
-pub(crate) fn format_notice(text: &str) -> String {
-    let path = text.strip_prefix("faults.");
-    match path.and_then(|rest| rest.split_once(": the fault ")) {
-        Some((index, rest)) if index.parse::<u32>().is_ok() => format!("A fault {rest}"),
-        Some((name, rest)) => format!("The fault \"{name}\" {rest}"),
-        None => text.to_owned(),
-    }
-}
-
 /// Formats a time in seconds with millisecond precision.
 pub(crate) fn format_time(seconds: f64) -> String {
     format!("{seconds:.3} s")
@@ -90,17 +80,4 @@ pub(crate) fn labelled_dropdown(
 /// True if the window is too narrow for Explore beside the stage. The width is also in `static/explore.css`.
 pub(crate) fn is_narrow() -> bool {
     browser::matches_media("(max-width: 900px)")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::format_notice;
-
-    #[test]
-    fn a_notice_names_a_fault_without_its_path() {
-        let named = format_notice("faults.outage: the fault targets db/5");
-        assert_eq!(named, "The fault \"outage\" targets db/5");
-        assert_eq!(format_notice("faults.0: the fault ends"), "A fault ends");
-        assert_eq!(format_notice("app: no traffic"), "app: no traffic");
-    }
 }

@@ -1,17 +1,17 @@
 //! Runs the `netsplit` blocks of Markdown files and checks their expectations.
 
 use netsplit_analysis::diagnosis::answer::default_caveats;
+use netsplit_base::caveat::Caveat;
 use netsplit_base::params::{Issues, unknown};
 use netsplit_base::summary::{CheckOutcome, ObjectiveResult, Summary};
 use netsplit_engine::plan::RunLimits;
 use netsplit_formats::block::revision::{block_revisions, pinned_engine, with_engine};
 use netsplit_formats::block::{Case, Resolved, page_truncation, run_case};
-use netsplit_scenario::evaluation::warnings::Caveats;
 use netsplit_session::session::checks::outcome_word;
 use rayon::prelude::*;
 use serde::Serialize;
 
-use super::ClaimCaveats;
+use super::format_notices;
 use crate::arguments::{Claims, run_limits};
 use crate::markdown::LoadedBlock;
 use crate::progress::Progress;
@@ -38,8 +38,7 @@ struct ExpectationReport<'a> {
     seed: u32,
     /// The value measured on `seed`.
     found: String,
-    #[serde(flatten)]
-    caveats: ClaimCaveats,
+    caveats: Vec<Caveat>,
 }
 
 /// Returns true if every expectation holds on every seed.
@@ -133,7 +132,7 @@ fn unchecked_report(file: &str, line: usize) -> ExpectationReport<'_> {
         passed: 0,
         seed: 0,
         found: "Write it as an unindented ```netsplit fence. If no page runs it, put <!-- netsplit: example --> above it.".to_owned(),
-        caveats: ClaimCaveats::default(),
+        caveats: Vec::new(),
     }
 }
 
@@ -147,23 +146,21 @@ fn check_case<'a>(
 ) -> Vec<ExpectationReport<'a>> {
     let variant = block.variants.iter().find(|variant| Some(&variant.name) == case.design.as_ref());
     let first_seed = variant.and_then(|variant| variant.seed).unwrap_or(block.link.seed);
-    let (first_run, caveats) = run_case(case, first_seed, limits);
-    let mut notices: Vec<_> = first_run.summary.caveats_of(None).cloned().collect();
+    let first_run = run_case(case, first_seed, limits);
+    let mut notices: Vec<_> = first_run.summary.run_notices().cloned().collect();
     notices.extend(default_caveats(&first_run, first_seed));
     let first_summary = first_run.summary;
     notices.extend(page_truncation(case, first_seed, &first_summary));
     let check_all = |summary: &Summary| -> Vec<_> {
         case.expectations.iter().map(|expectation| expectation.check(summary)).collect()
     };
-    let mut runs = vec![(check_all(&first_summary), caveats)];
+    let mut runs = vec![check_all(&first_summary)];
     if !case.expectations.is_empty() {
-        let run_seed = |offset| {
-            let (run, caveats) = run_case(case, first_seed.wrapping_add(offset), limits);
-            (check_all(&run.summary), caveats)
-        };
+        let run_seed =
+            |offset| check_all(&run_case(case, first_seed.wrapping_add(offset), limits).summary);
         runs.par_extend((1..seeds).into_par_iter().map(run_seed));
     }
-    let combine_seeds = |line, results: Vec<&ObjectiveResult>, caveats: Vec<&Caveats>| {
+    let combine_seeds = |line, results: Vec<&ObjectiveResult>| {
         let worst_index = worst_result_index(&results);
         ExpectationReport {
             file,
@@ -177,30 +174,20 @@ fn check_case<'a>(
             passed: results.iter().filter(|result| result.holds == CheckOutcome::Yes).count(),
             seed: first_seed.wrapping_add(worst_index as u32),
             found: results[worst_index].says.clone(),
-            caveats: match results[worst_index].holds {
-                CheckOutcome::Yes => {
-                    ClaimCaveats::for_passed_slo(&results[worst_index].want, &caveats)
-                }
-                CheckOutcome::No | CheckOutcome::Undecided => ClaimCaveats::default(),
-            },
+            caveats: Vec::new(),
         }
     };
     let completion_check =
         check_completion(&first_summary, block.link.shown("chart").filter(|_| case.step.is_none()));
     let lists_completion =
         case.expectations.is_empty() || completion_check.holds != CheckOutcome::Yes;
-    let completed =
-        lists_completion.then(|| combine_seeds(case.line, vec![&completion_check], Vec::new()));
+    let completed = lists_completion.then(|| combine_seeds(case.line, vec![&completion_check]));
     let expectations = case.expectations.iter().enumerate();
     let reports = expectations.map(|(index, expectation)| {
-        let seed_results = runs.iter().map(|run| (&run.0[index], &run.1[index]));
-        let (results, caveats) = seed_results.unzip();
-        combine_seeds(expectation.line, results, caveats)
+        combine_seeds(expectation.line, runs.iter().map(|run| &run[index]).collect())
     });
     let mut checks: Vec<_> = completed.into_iter().chain(reports).collect();
-    for notice in notices {
-        checks[0].caveats.add_notice(notice);
-    }
+    checks[0].caveats = notices;
     checks
 }
 
@@ -219,8 +206,7 @@ fn check_completion(summary: &Summary, chart: Option<&str>) -> ObjectiveResult {
         (None, Some(id)) => (CheckOutcome::No, unknown("chart", id, chart_ids())),
         (None, None) => (CheckOutcome::Yes, String::new()),
     };
-    let expectation = "runs without errors".to_owned();
-    ObjectiveResult { want: expectation, holds, says }
+    ObjectiveResult::new("runs without errors", holds, says)
 }
 
 fn format_expectation(report: &ExpectationReport<'_>) -> String {
@@ -238,5 +224,5 @@ fn format_expectation(report: &ExpectationReport<'_>) -> String {
     };
     output::sanitize_line(&format!("{file}:{line}: {outcome}: {step}{design_prefix}{says}{detail}"))
         + "\n"
-        + &report.caveats.format_lines()
+        + &format_notices(&report.caveats)
 }

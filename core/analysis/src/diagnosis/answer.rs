@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use netsplit_base::caveat::Caveat;
-use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::Summary;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -45,7 +45,7 @@ pub struct Diagnosis {
     pub answers: Vec<Answer>,
     /// Notices about settings that the scenario left at their defaults.
     pub caveats: Vec<Caveat>,
-    /// The impact of the incidents, and the findings of other seeds.
+    /// The impact of the incidents.
     pub review: Review,
     profile: Option<Profile>,
 }
@@ -131,7 +131,7 @@ impl Diagnosis {
         is_cancelled: &dyn Fn() -> bool,
     ) {
         let simulator = Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, run_jobs);
-        self.review = Review::of((run, seed), &simulator, true, is_cancelled);
+        self.review = Review::of((run, seed), &simulator, is_cancelled);
         self.experiment_with(document, (run, seed), simulator, is_cancelled);
     }
 
@@ -139,7 +139,7 @@ impl Diagnosis {
     pub fn minimal(run: &Run, seed: u32) -> Self {
         let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         let simulator = Simulator::new(1, EXPERIMENT_EVENT_BUDGET, &run_jobs);
-        let review = Review::of((run, seed), &simulator, false, &|| false);
+        let review = Review::of((run, seed), &simulator, &|| false);
         Self { caveats: default_caveats(run, seed), review, ..Self::default() }
     }
 
@@ -194,8 +194,7 @@ impl Diagnosis {
 }
 
 fn failed_slos(summary: &Summary) -> impl Iterator<Item = usize> {
-    (0..summary.objectives.len())
-        .filter(|index| summary.objectives[*index].holds == CheckOutcome::No)
+    (0..summary.objectives.len()).filter(|index| summary.objectives[*index].fails_in_run())
 }
 
 impl Answer {

@@ -5,7 +5,6 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Slo;
 use netsplit_labs::presets;
 use netsplit_scenario::censoring::value_text;
-use netsplit_scenario::evaluation::warnings::{Caveats, pooled_warnings};
 use netsplit_scenario::scenario::Document;
 use serde::Serialize;
 
@@ -31,8 +30,6 @@ pub struct Requirement {
     pub name: String,
     /// One entry per seed, starting at seed 1: the outcome, and the formatted value of the SLO's metric, if any.
     pub runs: Vec<(CheckOutcome, Option<String>)>,
-    /// The reasons why a pass on every seed may mislead, such as too few requests in all seeds together.
-    pub warnings: Vec<String>,
 }
 
 /// Grades `solution` by the rules of `challenge`, and calls `on_run` with the seed before each run.
@@ -54,12 +51,12 @@ pub fn grade(
     let design = require_fault_targets(Design::new(solution)?)?;
     let run = |seed| {
         on_run(seed);
-        design.run_for_grade(seed)
+        design.run(seed)
     };
-    let (runs, caveats): (Vec<_>, Vec<_>) = (1..=seeds).map(run).unzip();
+    let runs: Vec<_> = (1..=seeds).map(run).collect();
     let slos = design.plan().goals.iter().enumerate();
     let requirements: Vec<_> = slos
-        .map(|(index, (name, goal))| slo_requirement(index, name, goal, &runs, &caveats))
+        .map(|(index, (name, goal))| slo_requirement(index, name, goal, &runs))
         .chain(unmet_condition("The run completes", RunResults::is_truncated, &runs))
         .chain(unmet_condition("Every fault hits an instance", RunResults::missed_a_fault, &runs))
         .collect();
@@ -67,16 +64,7 @@ pub fn grade(
     Ok(Grade { passed: outcomes.all(|(holds, _)| *holds == CheckOutcome::Yes), requirements })
 }
 
-fn slo_requirement(
-    index: usize,
-    name: &str,
-    goal: &Slo,
-    runs: &[RunResults],
-    caveats: &[Vec<Caveats>],
-) -> Requirement {
-    let has_passed = runs.iter().all(|run| run.holds[index].1 == CheckOutcome::Yes);
-    let caveats = caveats.iter().filter(|_| has_passed);
-    let caveats: Vec<_> = caveats.map(|run| &run[index]).collect();
+fn slo_requirement(index: usize, name: &str, goal: &Slo, runs: &[RunResults]) -> Requirement {
     let formatted_value = |run: &RunResults| {
         let id = bounded_metric(goal)?;
         let metric = run.metrics.iter().find(|metric| metric.id == id)?;
@@ -85,7 +73,6 @@ fn slo_requirement(
     Requirement {
         name: name.to_owned(),
         runs: runs.iter().map(|run| (run.holds[index].1, formatted_value(run))).collect(),
-        warnings: pooled_warnings(&caveats).into_iter().map(|warning| warning.text).collect(),
     }
 }
 
@@ -101,6 +88,5 @@ fn unmet_condition(
     runs.iter().any(violates).then(|| Requirement {
         name: name.to_owned(),
         runs: runs.iter().map(|run| (outcome(run), None)).collect(),
-        warnings: Vec::new(),
     })
 }

@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use netsplit_base::caveat::Caveat;
 use netsplit_base::params::{Issue, Issues, Path};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Catalogue, Plan, Slo};
 use netsplit_engine::recording::Level;
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::evaluation::warnings::{Caveats, RunCaveats};
+use netsplit_scenario::runner::measured_objective;
 use netsplit_scenario::runner::objective_of;
 use netsplit_scenario::runner::{Run, catalogue, evaluate, plan, record};
 use netsplit_scenario::scenario::{Claim, Document};
@@ -126,8 +127,12 @@ impl ClaimGroup {
         let compares_incident = |member: &GroupedClaim| matches!(&member.assertion, Assertion::Improvement(claim) if claim.needs_incident_cost());
         let results = RunResults::evaluate(facts, self.members.iter().any(compares_incident));
         let check_member = |member: &GroupedClaim| match &member.assertion {
+            // A lab may teach that a number misleads, so its claims are about the number itself.
+            Assertion::Objective(want, goal) if facts.plan.source.is_lab => {
+                measured_objective(facts, want, goal, &results.metrics, &results.verdicts).holds
+            }
             Assertion::Objective(want, goal) => {
-                objective_of(facts, want, goal, &results.metrics, &results.verdicts).holds
+                objective_of(facts, want, goal, &results.metrics, &results.verdicts).0.holds
             }
             Assertion::Improvement(improvement) => {
                 improvement.check_against_baseline(&results, seed)
@@ -154,33 +159,18 @@ impl ClaimGroup {
     }
 }
 
-/// Like [`ClaimGroup::run`], but also returns each claim's index and caveats. Notices are collected only on seed 1.
-pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, Caveats)>) {
+/// Like [`ClaimGroup::run`], but on seed 1 also returns the caveats of the run.
+pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<Caveat>) {
     let recording = Arc::new(record(&group.plan, seed, Level::Totals));
     let facts = EvaluationContext::new(&group.plan, &recording);
     let runs = group.check_claims(&facts, seed);
-    let run_caveats = RunCaveats::of(&facts);
-    let slo_caveats = if seed == 1 {
-        let summary = evaluate(&facts);
-        let run = Run { plan: Arc::clone(&group.plan), recording: Arc::clone(&recording), summary };
-        let defaults = default_caveats(&run, seed);
-        [run.summary.caveats, defaults].concat()
-    } else {
-        Vec::new()
-    };
-    let member_caveats = |member: &GroupedClaim| {
-        let caveats = match &member.assertion {
-            Assertion::Objective(want, goal) => run_caveats.of_slo(&facts, want, goal),
-            Assertion::Improvement(_) => Caveats::default(),
-        };
-        (member.claim_index, caveats.with_notices(&slo_caveats))
-    };
-    let caveats = group
-        .members
-        .iter()
-        .filter(|member| seed <= member.seed_count)
-        .map(member_caveats)
-        .collect();
+    if seed != 1 {
+        return (runs, Vec::new());
+    }
+    let summary = evaluate(&facts);
+    let run = Run { plan: Arc::clone(&group.plan), recording: Arc::clone(&recording), summary };
+    let mut caveats: Vec<_> = run.summary.run_notices().cloned().collect();
+    caveats.extend(default_caveats(&run, seed));
     (runs, caveats)
 }
 

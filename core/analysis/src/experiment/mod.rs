@@ -22,6 +22,7 @@ mod leftovers;
 mod lint;
 pub mod lower_bounds;
 pub mod optimize;
+pub mod other_seeds;
 mod probability;
 mod request_goal;
 pub mod search;

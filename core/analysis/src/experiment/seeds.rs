@@ -10,7 +10,6 @@ use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_scenario::editing::change;
 use netsplit_scenario::evaluation;
-use netsplit_scenario::evaluation::warnings::Caveats;
 use netsplit_scenario::runner::{objective_of, plan, record};
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::built_in::inherit_lab;
@@ -99,18 +98,6 @@ impl Design {
         ids
     }
 
-    /// Like [`Self::run`], but also returns each SLO's caveats. A fault that targets the leader when there is none is reported as missed.
-    pub(super) fn run_for_grade(&self, seed: u32) -> (RunResults, Vec<Caveats>) {
-        let recording = record(&self.0, seed, Level::Totals);
-        let mut results = self.evaluate(&recording, None);
-        let mut leaders = recording.resolved_targets.iter().flat_map(|target| &target.found);
-        if leaders.any(Vec::is_empty) {
-            let missed_fault = (FAULT_INJECTION_CHECK.to_owned(), CheckOutcome::Undecided);
-            results.holds.push(missed_fault);
-        }
-        (results, Caveats::of_slos(&EvaluationContext::new(&self.0, &recording)))
-    }
-
     fn run_and_evaluate(&self, seed: u32, ids: Option<&[&str]>) -> RunResults {
         self.evaluate(&record(&self.0, seed, Level::Totals), ids)
     }
@@ -129,7 +116,7 @@ impl Design {
         let is_required = |id: &str| ids.is_none() || plan.wants(id);
         let mut verdicts = evaluation::check(facts, &is_required);
         let evaluate_slo = |(want, goal): &(String, Slo)| {
-            let result = objective_of(facts, want, goal, &metrics, &verdicts);
+            let (result, _) = objective_of(facts, want, goal, &metrics, &verdicts);
             (result.want, result.holds)
         };
         let mut outcomes: Vec<_> = plan.goals.iter().map(evaluate_slo).collect();
@@ -137,7 +124,8 @@ impl Design {
             verdicts.extend(evaluation::check(facts, &|id| !is_required(id)));
         }
         outcomes.extend(verdicts.into_iter().map(|verdict| (verdict.name, verdict.holds)));
-        if !evaluation::missed_faults(plan, recording).is_empty() {
+        let mut leaders = recording.resolved_targets.iter().flat_map(|target| &target.found);
+        if leaders.any(Vec::is_empty) || !evaluation::missed_faults(plan, recording).is_empty() {
             outcomes.push((FAULT_INJECTION_CHECK.to_owned(), CheckOutcome::Undecided));
         }
         if recording.truncated.is_some() {

@@ -27,6 +27,7 @@ use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
 
+use super::other_seeds::SeedFindings;
 use super::seeds::{Design, RunResults};
 use crate::diagnosis::cause::change::{Profile, Profiler};
 use crate::diagnosis::review::Review;
@@ -165,8 +166,10 @@ pub struct StoredRun {
     pub profile: Option<Arc<Profile>>,
     /// The run's diagnosis, once a caller has computed it.
     pub diagnosis: Option<Arc<RunDiagnosis>>,
-    /// The run's Impact without its further seeds, once a caller has computed it.
+    /// The run's Impact, once a caller has computed it.
     pub review: Option<Arc<Review>>,
+    /// The results of its further seeds, once a caller has computed them.
+    pub seed_findings: Option<SeedFindings>,
     /// The result of the last [`Self::draw`].
     pub picture: Option<Picture>,
     /// The results that advice and the search for a fix compare.

@@ -10,7 +10,6 @@ use netsplit_engine::recording::{ClientRequest, Recording};
 use netsplit_scenario::evaluation::backlog::{self, Backlog};
 use netsplit_scenario::evaluation::harm_list::HarmList;
 use netsplit_scenario::evaluation::incident::may_cost_more;
-use netsplit_scenario::evaluation::warnings::Caveats;
 
 /// The reported quantiles, as (name, quantile, minimum number of requests).
 pub(super) const QUANTILES: [(&str, f64, u32); 3] =
@@ -31,8 +30,6 @@ pub(super) struct Measurements {
     pub(super) may_cost_more: bool,
     /// The harms that users care about.
     pub(super) harms: HarmList,
-    /// The sample of each SLO.
-    pub(super) slo_samples: Vec<Caveats>,
 }
 
 /// The request results and the backlog in a time range.
@@ -103,7 +100,6 @@ impl Measurements {
             node_loads: nodes.map(|node| node_load(plan, recording, node)).collect(),
             may_cost_more: may_cost_more(&facts),
             harms: HarmList::of(&facts),
-            slo_samples: Caveats::samples_of_slos(&facts),
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::sync::{Arc, OnceLock};
 
+use netsplit_base::caveat::CaveatCode;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
@@ -10,9 +11,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
 use netsplit_scenario::evaluation::harm_list::HarmList;
-use netsplit_scenario::evaluation::warnings::Caveats;
+use netsplit_scenario::runner::evaluate;
 use netsplit_scenario::runner::record;
-use netsplit_scenario::runner::{evaluate, is_unconfirmed_pass};
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::settings::{Role, Setting};
 use netsplit_scenario::scenario::value_at;
@@ -63,7 +63,9 @@ impl Run {
         let slo_indices = 0..summary.objectives.len();
         Self {
             unconfirmed_slos: slo_indices
-                .filter(|index| is_unconfirmed_pass(plan, &summary, *index))
+                .filter(|index| {
+                    summary.has_warning(&summary.objectives[*index].want, CaveatCode::Assumption)
+                })
                 .collect(),
             summary: without_series(summary),
             plan: Arc::clone(plan),
@@ -83,11 +85,6 @@ impl Run {
     /// The harms that users care about, by request type and topic.
     pub(crate) fn harms(&self) -> &HarmList {
         &self.measurements.harms
-    }
-
-    /// The sample of each SLO.
-    pub(crate) fn slo_samples(&self) -> &[Caveats] {
-        &self.measurements.slo_samples
     }
 
     /// The value of a metric, or 0 if it has none.

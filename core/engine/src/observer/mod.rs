@@ -165,6 +165,7 @@ impl MetricDefinition {
             value: (self.measure)(facts).map(|value| value + 0.0),
             note: (self.note)(facts),
             is_lower_bound: false,
+            extra_decimals: 0,
             unit: self.unit,
             definition: self.text.to_owned(),
             better: self.better,

@@ -152,21 +152,15 @@ impl ResolvedTarget {
     }
 
     /// A warning message for each `leader:` target whose store had no leader when the fault started.
-    pub fn notices(&self, plan: &super::Plan) -> Vec<String> {
+    pub fn notice(&self, plan: &super::Plan) -> Option<super::Notice> {
         let fault = &plan.faults[self.fault as usize];
         let targets = fault.dynamic_target.iter().flat_map(|target| &target.leaders);
-        let leaderless_targets =
-            targets.zip(&self.found).filter(|(_, selected)| selected.is_empty());
-        leaderless_targets
-            .map(|(target, _)| {
-                format!(
-                    "{}: there was no leader at {}, so the fault on {} had no effect",
-                    fault.path.as_str(),
-                    fault.from,
-                    target.text
-                )
-            })
-            .collect()
+        let (target, _) = targets.zip(&self.found).find(|(_, selected)| selected.is_empty())?;
+        let problem = format!(
+            "there was no leader at {}, so the fault on {} had no effect",
+            fault.from, target.text
+        );
+        Some(super::Notice::new(&fault.path, problem, "start the fault at another time"))
     }
 }
 

@@ -79,6 +79,12 @@ impl Comparison {
 }
 
 impl Slo {
+    /// The id of its metric or verdict.
+    pub fn id(&self) -> &str {
+        let (Self::Metric { id, .. } | Self::Verdict(id)) = self;
+        id
+    }
+
     /// Parses an objective.
     ///
     /// # Errors

@@ -9,7 +9,6 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, RunLimits, Slo, check_type};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
-use netsplit_scenario::evaluation::warnings::Caveats;
 use netsplit_scenario::runner;
 use netsplit_scenario::runner::evaluate;
 use netsplit_scenario::scenario::Document;
@@ -175,21 +174,15 @@ impl Case {
     }
 }
 
-/// Like [`Case::run`], but also returns the caveats of each expectation. Negated expectations have no caveats.
-pub fn run_case(case: &Case, seed: u32, limits: RunLimits) -> (runner::Run, Vec<Caveats>) {
+/// Like [`Case::run`], but returns the whole run.
+pub fn run_case(case: &Case, seed: u32, limits: RunLimits) -> runner::Run {
     let (plan, recording) = case.record_run(seed, limits);
     let facts = EvaluationContext::new(&plan, &recording);
     skip_fault_free_run(&facts);
     let summary = evaluate(&facts);
-    let slo_caveats = Caveats::of_slos(&facts);
-    let caveats = case.expectations.iter().map(|expectation| {
-        let index = plan.goals.iter().position(|(want, _)| *want == expectation.text);
-        index.map(|index| slo_caveats[index].clone()).unwrap_or_default()
-    });
-    let caveats = caveats.collect();
     drop(facts);
     let recording = Arc::new(recording);
-    (runner::Run { plan, recording, summary }, caveats)
+    runner::Run { plan, recording, summary }
 }
 
 /// Returns a caveat if a browser tab's limits would truncate `case`. `summary` comes from a complete run of the case.
@@ -218,14 +211,12 @@ impl Expectation {
     pub fn check(&self, summary: &Summary) -> ObjectiveResult {
         let result = summary.objectives.iter().find(|slo| slo.want == self.slo());
         let is_negated = self.slo() != self.text;
-        ObjectiveResult {
-            want: self.text.clone(),
-            holds: match result.map_or(CheckOutcome::Undecided, |result| result.holds) {
-                CheckOutcome::Yes if is_negated => CheckOutcome::No,
-                CheckOutcome::No if is_negated => CheckOutcome::Yes,
-                outcome => outcome,
-            },
-            says: result.map(|result| result.says.clone()).unwrap_or_default(),
-        }
+        let holds = match result.map_or(CheckOutcome::Undecided, |result| result.holds) {
+            CheckOutcome::Yes if is_negated => CheckOutcome::No,
+            CheckOutcome::No if is_negated => CheckOutcome::Yes,
+            outcome => outcome,
+        };
+        let says = result.map(|result| result.says.clone()).unwrap_or_default();
+        ObjectiveResult::new(&self.text, holds, says)
     }
 }

@@ -21,29 +21,21 @@ pub fn impact_paragraph(text: Option<&Sentence>) -> String {
 
 /// A Markdown report of a run's SLOs, caveats, metrics and notable events. `diagnosis` is Markdown that goes below the SLOs.
 pub fn report(title: &str, seed: u32, summary: &Summary, diagnosis: &str) -> String {
-    let caveats_of = |slo| {
-        let caveats = summary.caveats_of(slo);
-        caveats.filter(|caveat| caveat.code != CaveatCode::Truncated).map(format_caveat)
-    };
     let mut text = format!("## {}\n\n", markdown_text(title));
     if let Some(reason) = &summary.truncated {
         let _ = writeln!(text, "{} ({})\n", markdown_text(reason), CaveatCode::Truncated);
     }
     text += "| Result | SLO | Details |\n|---|---|---|\n";
     for slo in &summary.objectives {
-        let mut status = status_label(slo.holds);
-        let mut details = markdown_text(&slo.says);
-        for warning in caveats_of(Some(&slo.want)) {
-            if slo.holds == CheckOutcome::Yes {
-                status = "passed, with a **warning**";
-            }
-            let _ = write!(details, " **Warning:** {warning}");
-        }
+        let status = status_label(slo.holds);
+        let code = summary.warning(&slo.want).map(|warning| format!(" ({})", warning.code));
+        let details = markdown_text(&slo.says) + &code.unwrap_or_default();
         let slo_text = markdown_text(&slo.want);
         let _ = writeln!(text, "| {status} | {slo_text} | {details} |");
     }
     text += diagnosis;
-    for notice in caveats_of(None) {
+    let notices = summary.run_notices().filter(|notice| notice.code != CaveatCode::Truncated);
+    for notice in notices.map(format_caveat) {
         let _ = writeln!(text, "\n**Notice:** {notice}");
     }
     text += "\n| Metric | Value |\n|---|---|\n";

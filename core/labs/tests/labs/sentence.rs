@@ -105,6 +105,7 @@ fn a_metric_is_a_noun_phrase() {
             better: Polarity::Neither,
             note: None,
             is_lower_bound: false,
+            extra_decimals: 0,
             line: None,
         };
         assert_eq!(Sentence::metric(&metric).clause(), expected);

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::join_names;
-use netsplit_base::summary::{CheckOutcome, Metric, ObjectiveResult};
+use netsplit_base::summary::Metric;
 use netsplit_engine::plan::Assumptions;
 use netsplit_engine::plan::{Plan, Slo, Source};
 
@@ -19,32 +19,13 @@ use crate::scenario::part_slider::{PartSlider, fault_values};
 use crate::scenario::recorded::Fit;
 use crate::scenario::{Document, Scenario, StepTarget};
 
-const FAILED_FIT_WARNING: &str = "This model failed its fit: it does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
+const FAILED_FIT_WARNING: &str = "This model failed its fit: it does not match the traces that it was built from. See the fit report of `netsplit model`, correct the model, and remove `recorded.fit`.";
 
-/// Downgrades a passing result to inconclusive if it relies on assumed capacity, and returns a caveat that says so. Also adds a note to the result if
-/// the SLO itself is assumed.
-pub(crate) fn downgrade_assumed_pass(
-    assumptions: &Assumptions,
-    goal: &Slo,
-    result: &mut ObjectiveResult,
-) -> Option<Caveat> {
-    let is_downgraded = prevents_pass(assumptions, goal) && result.holds == CheckOutcome::Yes;
-    if is_downgraded {
-        result.holds = CheckOutcome::Undecided;
-        result.says = format!("The result depends on assumed capacity: {}", result.says);
-    }
-    if assumptions.is_assumed_slo(&result.want) {
-        result.says += " This SLO is assumed; replace it with your own.";
-    }
-    is_downgraded.then(|| Caveat {
-        code: CaveatCode::Assumption,
-        slo: Some(result.want.clone()),
-        text: "The run meets this SLO. Set or measure the capacity to confirm it.".to_owned(),
-    })
-}
-
-fn prevents_pass(assumptions: &Assumptions, goal: &Slo) -> bool {
-    assumptions.capacity.is_some() && matches!(goal, Slo::Metric { id, .. } if id != "cost")
+/// The assumption that keeps an SLO on a metric from passing.
+pub(crate) fn doubt(assumptions: &Assumptions, goal: &Slo) -> Option<Caveat> {
+    let capacity = assumptions.capacity.as_ref().map(|_| "The result depends on assumed capacity.");
+    let text = assumptions.fit.as_deref().or(capacity)?;
+    matches!(goal, Slo::Metric { .. }).then(|| CaveatCode::Assumption.with(text.to_owned()))
 }
 
 /// Labels the cost metrics that use placeholder prices. The label goes in the metric's name, which every table, tile and chart shows.

@@ -80,6 +80,11 @@ impl fmt::Display for Backlog {
 }
 
 impl Backlog {
+    /// True if events wait for their consumers.
+    pub(super) fn is_consumer_lag(&self) -> bool {
+        self.kind == BacklogKind::ConsumerLag
+    }
+
     /// True if the backlog is an overflowing queue. Its count of rejected calls covers the whole run.
     pub fn is_overflow(&self) -> bool {
         matches!(self.kind, BacklogKind::Overflow(_))

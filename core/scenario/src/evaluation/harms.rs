@@ -19,7 +19,7 @@ impl Harm {
             Self::StaleHolders => stale_holders(facts),
             Self::LostWrites => losses::attribute_lost_writes(facts),
             Self::BrokenAgreement => crate::stores::wipes::broken_agreements(facts),
-            Self::StaleReads => stores::stale_causes::attribute_stale_reads(facts),
+            Self::StaleReads => stores::answers::attribute_stale_reads(facts),
             Self::StaleResponses => stores::answers::attribute_stale_responses(facts),
             Self::Duplicates => duplicates::attribute_duplicates(facts),
             Self::Anomalies => parts::anomalies(facts),

@@ -60,14 +60,6 @@ fn applies(plan: &Plan) -> bool {
         && plan.faults.iter().any(|fault| is_incident(plan, fault) && fault.from < plan.window.1)
 }
 
-/// True if a fault starts or ends inside the measurement window, so that a longer run is a different experiment.
-pub(super) fn has_timed_fault(plan: &Plan) -> bool {
-    let is_inside = |time| plan.window.0 < time && time < plan.window.1;
-    plan.faults
-        .iter()
-        .any(|fault| fault.does_something() && (is_inside(fault.from) || is_inside(fault.to)))
-}
-
 fn note(facts: &EvaluationContext<'_>) -> Option<String> {
     Some(Incident::of(facts)?.sentence())
 }

@@ -16,7 +16,7 @@ use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
 use netsplit_engine::write_values::ordinal_of;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
-use super::stores::scope;
+use super::stores::scope::{self, UnstoredWrites};
 use super::stores::stale_causes::QuorumVersions;
 use crate::cause::{Mechanism, Part};
 use crate::censoring::is_worst_case;
@@ -38,7 +38,7 @@ pub(super) const LOSSES: Observer = Observer {
         text: "Number of acknowledged writes that are missing at the end of the run. Use the number of lost writes to check whether a design meets its recovery point objective (RPO), the maximum acceptable data loss.",
         applies: may_lose_writes,
         measure: |facts| {
-            let at_risk = if is_worst_case(facts) { stranded_write_count(facts) } else { 0 };
+            let at_risk = if is_worst_case(facts) { uncertain_write_count(facts) } else { 0 };
             Some((facts.get::<AllLosses>().0.len() + at_risk) as f64)
         },
         note: no_note,
@@ -84,6 +84,7 @@ impl Derived for AllLosses {
         let mut losses = facts.get::<StoreLosses>().0.clone();
         let other_loss_sources = node_kinds::OBSERVERS.iter().flat_map(|observer| observer.losses);
         losses.extend(other_loss_sources.flat_map(|detector| (detector.find)(facts)));
+        losses.extend_from_slice(&facts.get::<UnstoredWrites>().lost);
         sort::by_key(&mut losses, |loss| (loss.at, loss.value));
         Self(losses)
     }
@@ -102,6 +103,10 @@ fn stranded_write_count(facts: &EvaluationContext<'_>) -> usize {
     stranded_writes(facts) + writes_on_lost_hosts(facts)
 }
 
+fn uncertain_write_count(facts: &EvaluationContext<'_>) -> usize {
+    stranded_write_count(facts) + facts.get::<UnstoredWrites>().unconfirmed
+}
+
 /// The node of each acknowledged write, unless it is a cache-aside cache or a service.
 fn acknowledging_nodes<'a>(facts: &EvaluationContext<'a>) -> impl Iterator<Item = u16> + use<'a> {
     let traits = &facts.plan.shape.traits;
@@ -118,6 +123,11 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
                 "Some acknowledged writes exist only on replicas that are down or unreachable at the end of the run (writes: {stranded}). The writes are lost unless those replicas return."
             ));
         }
+        if let unconfirmed @ 1.. = facts.get::<UnstoredWrites>().unconfirmed {
+            return CheckResult::inconclusive(format!(
+                "Some writes succeeded for their clients, but no store confirmed them (writes: {unconfirmed}). Wait for the store's response, or retry the call until it succeeds."
+            ));
+        }
         if let Some(reason) = undetectable_losses(facts) {
             return CheckResult::inconclusive(reason.to_owned());
         }
@@ -132,11 +142,16 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
         (Some(request), ordinal @ 1..) => format!("Write {} of request #{request}", ordinal + 1),
         _ => format!("The write of value {}", first_loss.value),
     };
-    let message = format!(
-        "{write} to key {} was acknowledged, but was lost at {:.3} s: the write is missing from {name}.",
-        first_loss.key,
-        first_loss.at.as_secs()
-    );
+    let (key, at) = (first_loss.key, first_loss.at.as_secs());
+    let message = if facts.get::<UnstoredWrites>().lost.contains(first_loss) {
+        format!(
+            "{write} to key {key} succeeded for its client at {at:.3} s, but {name} never stored it."
+        )
+    } else {
+        format!(
+            "{write} to key {key} was acknowledged, but was lost at {at:.3} s: the write is missing from {name}."
+        )
+    };
     let summary = match losses.0.len() {
         1 => message.clone(),
         count => format!("{count} writes were lost. {message}"),
@@ -154,10 +169,14 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
 pub(super) fn attribute_lost_writes(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let plan = facts.plan;
     let shape = &facts.plan.shape;
+    let unstored: SortedSet<_> =
+        facts.get::<UnstoredWrites>().lost.iter().map(|loss| (loss.value, loss.process)).collect();
     let part = |loss: &Loss| {
         let node = usize::from(shape.processes[loss.process as usize].node);
         let first_process = shape.topology.nodes[node].first;
-        let mechanism = if facts.get::<Wipes>().explain_loss(facts, node, loss) {
+        let mechanism = if unstored.contains(&(loss.value, loss.process)) {
+            Mechanism::Unknown
+        } else if facts.get::<Wipes>().explain_loss(facts, node, loss) {
             facts.get::<Wipes>().mechanism(node)
         } else if plan.settings[0].nodes[node].machine_as::<QuorumSettings>().is_some() {
             facts.get::<QuorumVersions>().loss_cause(facts, node, loss)
@@ -179,7 +198,7 @@ pub(super) fn attribute_lost_writes(facts: &EvaluationContext<'_>) -> Vec<Part> 
     let mut parts: Vec<_> = facts.get::<AllLosses>().0.iter().map(part).collect();
     if is_worst_case(facts) {
         let at_risk = Mechanism::Unknown.at(0).hits(NO_REQUEST, facts.recording.end);
-        parts.extend(std::iter::repeat_n(at_risk, stranded_write_count(facts)));
+        parts.extend(std::iter::repeat_n(at_risk, uncertain_write_count(facts)));
     }
     parts
 }

@@ -9,6 +9,7 @@ mod cost;
 mod counts;
 pub mod defaults;
 mod deployments;
+pub mod doubts;
 pub(crate) mod duplicates;
 mod effects;
 pub mod fault_free;
@@ -16,7 +17,6 @@ mod forgery;
 pub mod harm_list;
 pub(crate) mod harms;
 mod health;
-mod idle_nodes;
 pub mod incident;
 mod losses;
 mod lower_bounds;
@@ -29,12 +29,10 @@ mod replica_counts;
 pub mod requests;
 pub mod stores;
 mod totals;
-pub(crate) mod unexercised;
-pub mod warnings;
 
 pub(crate) use deployments::postponed_replica_notice;
 pub use missed_faults::missed_faults;
-pub(crate) use proportion::InFlightEffect;
+pub(crate) use proportion::{InFlightEffect, SloSample};
 pub use stores::{completion, deciding_history, session_history, users_of};
 pub(crate) use totals::{node_summaries, route_summaries};
 
@@ -143,8 +141,7 @@ pub fn measure(facts: &EvaluationContext<'_>, ids: Option<&[&str]>) -> Vec<Metri
     if ids.is_none_or(|ids| ids.iter().any(is_missing)) {
         let per_type = requests::metrics_of_types(facts).into_iter();
         measured.extend(per_type.filter(|metric| is_asked(&metric.id)));
-        let slos =
-            facts.plan.goals.iter().map(|(_, Slo::Metric { id, .. } | Slo::Verdict(id))| &**id);
+        let slos = facts.plan.goals.iter().map(|(_, goal)| goal.id());
         for id in slos.chain(ids.into_iter().flatten().copied()).filter(|id| is_asked(id)) {
             if facts.recording.sampled == 0 && measured.iter().all(|metric| metric.id != id) {
                 measured.extend(topics::metric(facts, id));
@@ -159,7 +156,21 @@ pub fn measure(facts: &EvaluationContext<'_>, ids: Option<&[&str]>) -> Vec<Metri
     lower_bounds::mark(facts, &mut metrics);
     incident::mark_upper_bound(facts, &mut metrics);
     assumptions::mark_placeholder_costs(facts.plan, &mut metrics);
+    for (_, goal) in &facts.plan.goals {
+        add_decimals(goal, &mut metrics);
+    }
     metrics
+}
+
+/// Gives the metric of an SLO enough decimals to agree with its outcome.
+fn add_decimals(goal: &Slo, metrics: &mut [Metric]) {
+    if let Slo::Metric { id, bound, .. } = goal
+        && let Some(metric) = metrics.iter_mut().find(|metric| metric.id == *id)
+        && let Some(value) = metric.value
+    {
+        let needed = metric.unit.decimals_to_separate(value, *bound);
+        metric.extra_decimals = metric.extra_decimals.max(needed);
+    }
 }
 
 /// Evaluates the built-in checks that apply to a run and whose id satisfies `is_asked`.

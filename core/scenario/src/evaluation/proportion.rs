@@ -1,33 +1,27 @@
 //! SLOs that limit the ratio of requests that fail or are slow. `p99 <= 250ms` allows 1 % to take longer than 250 ms.
 
+use netsplit_base::summary::Sample;
 use netsplit_base::time::Span;
-use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Comparison, Slo};
 
-use super::confidence;
-use super::incident::has_timed_fault;
 use super::requests::{
     GracePeriods, MeasuredRequests, PERCENTILES, UsualLatency, allowed_failure_ratio,
     resolve_metric_id,
 };
 
-/// The measured requests of one or more runs, against one SLO.
+/// The measured requests of a run, against one SLO.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct SloSample {
-    requests: u64,
-    /// The requests that miss the SLO, or may still do so.
-    misses: u64,
-    /// The ratio of requests that may miss the SLO.
-    pub(super) allowed_miss_ratio: f64,
+pub(crate) struct SloSample {
+    pub(super) counts: Sample,
     /// For a percentile SLO, the latency above which a request misses it.
-    latency_limit: Option<f64>,
-    /// True if a longer run would change the ratio of misses.
-    pub(super) has_timed_fault: bool,
+    pub(super) latency_limit: Option<Span>,
+    /// True for a percentile that leaves out failed requests.
+    pub(super) is_of_successes: bool,
 }
 
 impl SloSample {
-    pub(super) fn of(facts: &EvaluationContext<'_>, goal: &Slo) -> Option<Self> {
+    pub(crate) fn of(facts: &EvaluationContext<'_>, goal: &Slo) -> Option<Self> {
         let Slo::Metric { id, comparison, bound } = goal else {
             return None;
         };
@@ -42,13 +36,9 @@ impl SloSample {
             (_, Comparison::AtMost) => return Self::of_percentile(facts, metric, &counts, *bound),
             (_, Comparison::AtLeast) => return None,
         };
-        Some(Self {
-            requests: counts.known_outcomes,
-            misses,
-            allowed_miss_ratio: allowed,
-            latency_limit: None,
-            has_timed_fault: has_timed_fault(facts.plan),
-        })
+        let counts =
+            Sample { requests: counts.known_outcomes, misses, allowed_miss_ratio: allowed };
+        Some(Self { counts, latency_limit: None, is_of_successes: false })
     }
 
     fn of_percentile(
@@ -74,73 +64,18 @@ impl SloSample {
             (counts.total, counts.latencies.above(latency_limit).0 + within_limit)
         };
         Some(Self {
-            requests,
-            misses,
-            allowed_miss_ratio: 1.0 - share,
-            latency_limit: Some(bound),
-            has_timed_fault: has_timed_fault(facts.plan),
+            counts: Sample { requests, misses, allowed_miss_ratio: 1.0 - share },
+            latency_limit: Some(latency_limit),
+            is_of_successes: of_successes.is_some(),
         })
     }
 
     /// True if the SLO is met when `excused` of its misses are left out.
     fn is_met_without(&self, excused: usize) -> bool {
-        let [misses, requests] =
-            [self.misses, self.requests].map(|count| count.saturating_sub(excused as u64) as f64);
-        misses <= self.allowed_miss_ratio * requests + 1e-9
+        let [misses, requests] = [self.counts.misses, self.counts.requests]
+            .map(|count| count.saturating_sub(excused as u64));
+        Sample { requests, misses, ..self.counts }.is_met()
     }
-
-    /// Adds the requests of another run.
-    pub(super) fn pooled_with(self, other: Self) -> Self {
-        Self {
-            requests: self.requests + other.requests,
-            misses: self.misses + other.misses,
-            ..self
-        }
-    }
-
-    /// A warning if the sample is too small to confirm the SLO. `advice` says how to get a given multiple of the requests.
-    ///
-    /// An SLO that allows no miss is a statement about the simulated requests only.
-    pub(super) fn small_sample_warning(&self, advice: &dyn Fn(f64) -> String) -> Option<String> {
-        let requests = self.requests;
-        let misses = self.misses;
-        let allowed = self.allowed_miss_ratio;
-        let is_testable = requests > 0 && allowed > 0.0 && allowed < 1.0;
-        if !is_testable || confidence::excludes(requests, misses, allowed) {
-            return None;
-        }
-        let bound = confidence::upper_bound(requests, misses);
-        // Rounding must not raise the bound to the SLO.
-        let scale = [(1e-4, 1e6), (1e-3, 1e5), (0.1, 1e4)].into_iter();
-        let scale =
-            scale.filter(|&(limit, _)| bound < limit).map(|(_, scale)| scale).next().unwrap_or(1e3);
-        let confirmed_ratio = Unit::Share.print(1.0 - (bound * scale).ceil() / scale);
-        let criterion = self.latency_limit.map_or_else(
-            || "meet it".to_owned(),
-            |limit| format!("take {} or less", Unit::Seconds.print(limit)),
-        );
-        let remedy = confidence::required_sample_size(requests, misses, allowed).map_or_else(
-            || "The result is too close to the SLO for a larger sample to decide it.".to_owned(),
-            |needed| {
-                let count = format_rounded_up(needed);
-                let factor = needed / requests as f64;
-                format!("About {count} requests would decide it: {}.", advice(factor))
-            },
-        );
-        let [requests, misses] = [requests, misses].map(|count| Unit::Count.print(count as f64));
-        Some(format!(
-            "The sample is too small to confirm this SLO. {misses} of {requests} requests missed it, which shows only that at least {confirmed_ratio} {criterion} (95 % confidence). {remedy}"
-        ))
-    }
-}
-
-/// Prints a number, rounded up to two significant digits.
-pub(super) fn format_rounded_up(value: f64) -> String {
-    let mut step = 1.0;
-    while value > 100.0 * step {
-        step *= 10.0;
-    }
-    Unit::Count.print((value / step).ceil() * step)
 }
 
 /// How the requests that are in flight at the end of a run affect an SLO.

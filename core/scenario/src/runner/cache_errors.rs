@@ -45,6 +45,7 @@ pub(super) fn notice(facts: &EvaluationContext<'_>, results: &[ObjectiveResult])
     names.first()?;
     let mut steps = Vec::new();
     find_unset_steps(&document.value()["nodes"], "nodes", &names, &mut steps);
+    steps.retain(|(path, cache)| is_looked_up(facts, path, cache));
     let (first_step, _) = steps.first()?;
     let mut strict = document.clone();
     for (path, _) in &steps {
@@ -105,4 +106,15 @@ fn find_unset_steps<'a>(
     for (index, child) in value.as_array().into_iter().flatten().enumerate() {
         find_unset_steps(child, &format!("{path}.{index}"), caches, steps);
     }
+}
+
+/// True if the node of the step at `path` has called `cache`.
+fn is_looked_up(facts: &EvaluationContext<'_>, path: &str, cache: &str) -> bool {
+    let shape = &facts.plan.shape;
+    let name = |node: u16| shape.topology.nodes[usize::from(node)].name.as_str();
+    shape.routes.iter().zip(&facts.recording.routes).any(|(route, series)| {
+        series.was_used()
+            && name(route.to) == cache
+            && path.split('.').nth(1) == Some(name(route.from))
+    })
 }

@@ -5,7 +5,8 @@ use netsplit_engine::plan::{Notice, Plan};
 use netsplit_engine::recording::{Budget, Recording};
 
 use super::{hidden_causes, model_limits};
-use crate::evaluation::{self, unexercised, warnings};
+use crate::evaluation::{self, doubts};
+use crate::planner::bounds::ambiguous_bound;
 use crate::scenario::aliases::standard::standard_path;
 
 /// A notice with its path in standard terms.
@@ -17,19 +18,18 @@ pub fn notice_text(notice: &Notice) -> String {
 pub fn plan_caveats(plan: &Plan) -> Vec<Caveat> {
     let mut caveats: Vec<_> =
         plan.notices.iter().map(|notice| CaveatCode::Setting.with(notice_text(notice))).collect();
-    caveats.extend(
-        plan.goals
-            .iter()
-            .filter_map(|(want, goal)| warnings::unitless_threshold_caveat(want, goal)),
-    );
-    caveats.extend(unexercised::unmeasured_faults(plan, &[]));
+    let bounds = plan.goals.iter().filter_map(|(want, goal)| ambiguous_bound(want, goal));
+    caveats.extend(bounds.map(|text| CaveatCode::BareThreshold.with(text)));
+    caveats.extend(doubts::unmeasured_faults(plan, &[]));
     caveats
 }
 
 pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
     let texts = |notices: &[Notice]| notices.iter().map(notice_text).collect();
     let assumptions = &plan.assumptions;
-    let targets = recording.resolved_targets.iter();
+    let missed = doubts::missed_fault_paths(plan, recording);
+    let mut of_plan = plan.notices.clone();
+    of_plan.retain(|notice| recording.truncated.is_some() || !missed.contains(&&*notice.path));
     let sources = [
         (CaveatCode::Truncated, Vec::from_iter(truncation_warning(plan, recording))),
         (
@@ -37,13 +37,11 @@ pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
             assumptions.fit.iter().chain(&assumptions.capacity).cloned().collect(),
         ),
         (CaveatCode::Sampled, Vec::from_iter(sampling_warning(recording))),
-        (CaveatCode::Setting, texts(&plan.notices)),
-        (CaveatCode::NotExercised, texts(&evaluation::missed_faults(plan, recording))),
+        (CaveatCode::Setting, texts(&of_plan)),
         (
             CaveatCode::Setting,
             texts(evaluation::postponed_replica_notice(plan, recording).as_slice()),
         ),
-        (CaveatCode::NotExercised, targets.flat_map(|target| target.notices(plan)).collect()),
         (CaveatCode::HiddenCause, hidden_causes::notices(plan, recording)),
         (CaveatCode::ModelLimit, model_limits::notices(plan, recording)),
     ];

@@ -1,6 +1,6 @@
 //! Evaluates recordings: metrics, charts, verdicts and objectives.
 
-use netsplit_base::caveat::Caveat;
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::collections::SortedMap;
 use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::{CheckOutcome, FaultSpan, Metric, ObjectiveResult, Summary, Verdict};
@@ -12,11 +12,11 @@ use netsplit_engine::plan::{Comparison, Plan, Slo};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
-use super::{assumed_safeguards, cache_errors, caveats};
-use crate::assumptions;
+use super::{cache_errors, caveats};
 use crate::censoring::{in_worst_case, value_text};
 use crate::evaluation::incident::is_incident_metric;
-use crate::evaluation::{self, InFlightEffect, requests::Latencies};
+use crate::evaluation::{self, InFlightEffect, SloSample, doubts, requests::Latencies};
+use crate::planner::bounds::ambiguous_bound;
 use crate::sentence::Sentence;
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
@@ -32,16 +32,21 @@ pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
     let verdicts = evaluation::check(facts, &|_| true);
     let mut objectives = Vec::new();
     let mut caveats = caveats::run_caveats(plan, recording);
-    caveats.extend(assumed_safeguards::notices(facts, &verdicts));
     for (want, goal) in &plan.goals {
-        let (result, caveat) =
-            qualify_result(facts, goal, &metrics, objective(want, goal, &metrics, &verdicts));
+        let (result, warning) = objective_of(facts, want, goal, &metrics, &verdicts);
         objectives.push(result);
-        caveats.extend(caveat);
+        caveats.extend(warning);
     }
     caveats.extend(cache_errors::notice(facts, &objectives));
+    let has_failure = objectives.iter().any(|slo| slo.holds == CheckOutcome::No);
+    for notice in doubts::of_run(facts) {
+        // The cause of a failed SLO names its backlog.
+        let is_evident = has_failure && notice.code == CaveatCode::GrowingBacklog;
+        if !is_evident && caveats.iter().all(|shown| shown.text != notice.text) {
+            caveats.push(notice);
+        }
+    }
     let charts = evaluation::charts(facts, &|_| true);
-    caveats.extend(evaluation::warnings::run_warnings(facts, &charts, &objectives));
     let mut summary = Summary {
         engine: ENGINE.to_owned(),
         topology: plan.shape.topology.clone(),
@@ -122,27 +127,36 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
     plan.faults.iter().enumerate().filter(|(_, fault)| !fault.is_slider).map(span).collect()
 }
 
-/// Evaluates one SLO on a run. A pass that depends on guessed capacity is reported as inconclusive; see [`Plan::assumptions`].
+/// Evaluates one SLO on a run. An SLO that the run meets is inconclusive if there is a reason to doubt it, which is returned as its warning.
 pub fn objective_of(
     facts: &EvaluationContext<'_>,
     want: &str,
     goal: &Slo,
     metrics: &[Metric],
     verdicts: &[Verdict],
-) -> ObjectiveResult {
-    qualify_result(facts, goal, metrics, objective(want, goal, metrics, verdicts)).0
+) -> (ObjectiveResult, Option<Caveat>) {
+    let mut result = measured_objective(facts, want, goal, metrics, verdicts);
+    result.sample = SloSample::of(facts, goal)
+        .map(|sample| doubts::with_unexcused_failures(facts, goal, sample));
+    let is_met = result.holds == CheckOutcome::Yes;
+    let doubt = ambiguous_bound(want, goal).map(|text| CaveatCode::BareThreshold.with(text));
+    let doubt = doubt.or_else(|| is_met.then(|| doubts::of_slo(facts, goal)).flatten());
+    let warning = doubt.map(|doubt| result.doubt(doubt));
+    if facts.plan.assumptions.is_assumed_slo(want) {
+        result.says += " This SLO is assumed; replace it with your own.";
+    }
+    (result, warning)
 }
 
-/// Adjusts a result for the run's evidence and assumptions, and returns any caveat that makes a pass inconclusive.
-fn qualify_result(
+/// Whether the measurements of a run meet an SLO, whatever that says about its design.
+pub fn measured_objective(
     facts: &EvaluationContext<'_>,
+    want: &str,
     goal: &Slo,
     metrics: &[Metric],
-    result: ObjectiveResult,
-) -> (ObjectiveResult, Option<Caveat>) {
-    let mut result = require_evidence(facts, goal, metrics, result);
-    let caveat = assumptions::downgrade_assumed_pass(&facts.plan.assumptions, goal, &mut result);
-    (result, caveat)
+    verdicts: &[Verdict],
+) -> ObjectiveResult {
+    require_evidence(facts, goal, metrics, objective(want, goal, metrics, verdicts))
 }
 
 /// Makes a result inconclusive if the run does not support it, and says why.
@@ -152,7 +166,7 @@ fn require_evidence(
     metrics: &[Metric],
     mut result: ObjectiveResult,
 ) -> ObjectiveResult {
-    let (Slo::Metric { id, .. } | Slo::Verdict(id)) = goal;
+    let id = goal.id();
     if result.holds == CheckOutcome::Undecided && evaluation::needs_all_requests(facts, id) {
         "This SLO needs the record of every request, which sampling drops. Run without sampling."
             .clone_into(&mut result.says);
@@ -161,7 +175,7 @@ fn require_evidence(
     if matches!(goal, Slo::Verdict(_)) {
         return result;
     }
-    let metric = metrics.iter().find(|metric| metric.id == *id);
+    let metric = metrics.iter().find(|metric| metric.id == id);
     let has_passed = result.holds == CheckOutcome::Yes;
     let says = &result.says;
     let is_zero = metric.is_some_and(|metric| metric.value == Some(0.0));
@@ -189,7 +203,7 @@ fn require_evidence(
                 return ObjectiveResult { holds: CheckOutcome::Undecided, ..result };
             }
             InFlightEffect::Irrelevant if id == "writes_lost" => format!(
-                "Some writes exist only on replicas that are down or unreachable at the end of the run. Apart from those: {says}"
+                "Some writes are unconfirmed, or exist only on replicas that are down or unreachable at the end of the run. Apart from those: {says}"
             ),
             InFlightEffect::Irrelevant | InFlightEffect::Decisive => format!(
                 "The result depends on work that was unfinished at the end of the run. To let it finish, set timeouts or add time to both `cool_down` and `duration`. Up to then: {says}"
@@ -245,16 +259,5 @@ pub fn objective(
             }
         }
     };
-    ObjectiveResult { want: want.to_owned(), holds, says }
-}
-
-/// True if `run` met the SLO `plan.goals[index]`, which is inconclusive only because of assumed capacity.
-pub fn is_unconfirmed_pass(plan: &Plan, run: &Summary, index: usize) -> bool {
-    let has_successes = || run.metric("availability").and_then(|metric| metric.value) > Some(0.0);
-    plan.goals.get(index).is_some_and(|(want, goal)| {
-        let mut result = objective(want, goal, &run.metrics, &run.verdicts);
-        assumptions::downgrade_assumed_pass(&plan.assumptions, goal, &mut result).is_some()
-            && run.objectives.get(index) == Some(&result)
-            && has_successes()
-    })
+    ObjectiveResult::new(want, holds, says)
 }

@@ -1,13 +1,12 @@
 //! Runs a scenario from its document to its summary: plan, simulate, evaluate.
 
-mod assumed_safeguards;
 mod cache_errors;
 pub mod caveats;
 pub(crate) mod evaluate;
 mod hidden_causes;
 mod model_limits;
 
-pub use evaluate::{evaluate, evaluate_recording, is_unconfirmed_pass, objective, objective_of};
+pub use evaluate::{evaluate, evaluate_recording, measured_objective, objective, objective_of};
 
 use std::sync::Arc;
 

@@ -125,7 +125,7 @@ const CALL_LIMITS: [CallLimit; 15] = [
     ),
 ];
 
-const NODE_LIMITS: [NodeLimit; 25] = [
+const NODE_LIMITS: [NodeLimit; 23] = [
     (
         stores::reads_every_replica,
         "each read goes to all replicas, whereas Cassandra asks only the read quorum, so its reads need less capacity but wait for a slow or dead replica; set `replication.read_all_replicas` to false",
@@ -238,14 +238,6 @@ const NODE_LIMITS: [NodeLimit; 25] = [
     (
         stores::has_disk_stall,
         "a leader whose disk stalls keeps sending heartbeats and commits through its followers, whereas etcd elects a new leader and hashicorp/raft blocks all writes; a `pause` fault is closer to etcd",
-    ),
-    (
-        hosts::has_replicas_in_lockstep,
-        "its settings allow stale reads, and this run has none; simulated replicas keep in step, whereas real ones fall behind at times; add a `latency` fault between replicas, and use fewer `keys`",
-    ),
-    (
-        hosts::has_untested_local_reads,
-        "`reads: leader-local` allows stale reads, and this run has none; all requests of a client follow the same leader, whereas some real clients stay with a deposed leader; add a second client that only reads, and partition the leader only from its peers, by naming the store in the fault's `to`",
     ),
 ];
 

@@ -22,8 +22,7 @@ pub use mode::{ReplicaWork, StoreMode};
 pub(crate) use quorum::limits::{needs_hash_ring, reads_every_replica, returns_without_hints};
 pub(crate) use quorum::variants::unused_read_routing;
 pub(crate) use raft::variants::{
-    fails_over_as_in_paper, has_disk_stall, has_random_leader_region, reads_at_followers,
-    reads_at_unconfirmed_leader, reads_before_heartbeat,
+    fails_over_as_in_paper, has_disk_stall, has_random_leader_region, reads_before_heartbeat,
 };
 // Durability and idempotency keys are the same in a database, whatever its replication mode.
 pub(crate) use single::keys::Deduplicator;
@@ -33,7 +32,6 @@ use netsplit_engine::observer::{EvaluationContext, Observer};
 use netsplit_engine::plan::{NodeSettings, Plan};
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_machines::replication::leader_follower::{LeaderFollowerSettings, Reads};
 use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
 use netsplit_machines::replication::quorum::QuorumSettings;
 use serde_json::json;
@@ -76,17 +74,6 @@ pub(crate) fn stranded_writes(facts: &EvaluationContext<'_>) -> usize {
 pub(crate) fn assigns_timestamps(node: &NodeSettings) -> bool {
     node.machine_as::<QuorumSettings>().is_some()
         || node.machine_as::<MultiLeaderSettings>().is_some()
-}
-
-/// True if a store's reads can miss an acknowledged write, but no setting makes its replicas lag.
-pub(crate) fn has_weak_reads_without_lag(node: &NodeSettings) -> bool {
-    let quorum = node.machine_as::<QuorumSettings>();
-    let followers = node.machine_as::<LeaderFollowerSettings>();
-    let leaders = node.machine_as::<MultiLeaderSettings>();
-    quorum.is_some_and(|mode| mode.read + mode.write <= mode.replicas)
-        || followers
-            .is_some_and(|mode| mode.replicas > 1 && mode.reads != Reads::Leader && mode.lag.0 == 0)
-        || leaders.is_some_and(|mode| mode.replicas > 1 && mode.lag.0 == 0)
 }
 
 /// Returns the [`StoreMode`] implementation for a store's replication settings.

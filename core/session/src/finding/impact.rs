@@ -19,7 +19,7 @@ impl ImpactJob {
             _ if stored.review.is_some() => {}
             Some(job) => stored.review = job.advance(events).map(Arc::new),
             None => match run_of(stored) {
-                Some(run) => self.0 = Some(Box::new(ReviewJob::of_impact(run, seed))),
+                Some(run) => self.0 = Some(Box::new(ReviewJob::new(run, seed))),
                 None => return true,
             },
         }

@@ -26,7 +26,7 @@ pub mod target;
 pub(crate) mod task;
 
 use netsplit_analysis::distinct::distinct;
-use netsplit_base::summary::{CheckOutcome, Metric, Summary};
+use netsplit_base::summary::{CheckOutcome, Metric, ObjectiveResult, Summary};
 use netsplit_labs::subject::Subject;
 use netsplit_labs::view::View;
 use netsplit_replay::figures::beats::Beats;
@@ -127,9 +127,9 @@ impl Callout {
     }
 }
 
-/// True if a design that is neither a lab nor a challenge misses an SLO.
+/// True if a design that is neither a lab nor a challenge misses an SLO in this run.
 pub fn misses_own_slo(design: &Design, summary: &Summary) -> bool {
-    is_own(design) && summary.objectives.iter().any(|slo| slo.holds == CheckOutcome::No)
+    is_own(design) && summary.objectives.iter().any(ObjectiveResult::fails_in_run)
 }
 
 fn is_own(design: &Design) -> bool {
@@ -243,6 +243,9 @@ fn race_statement(race: &Race<'_>, task: Option<Statement>) -> Statement {
 
 /// The statement of a single run that has no written text.
 fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> Statement {
+    if let Some(text) = lesson.scorecard(view, results).and_then(|card| card.refutation) {
+        return Statement::Diagnosis(vec![Words::Plain(text)]);
+    }
     let is_check = view.subject.check().is_some();
     let is_changed = results.earlier.is_some() && !is_check;
     let remark = if is_changed {
@@ -256,7 +259,7 @@ fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -
     };
     let is_about_design = !is_changed && !is_check && lesson.venue != Venue::Quiz;
     let of_design = is_about_design.then(|| design_statement(finding, lesson, results)).flatten();
-    let passes = |summary: &Summary| checks(summary).iter().all(Check::is_plain_pass);
+    let passes = |summary: &Summary| checks(summary).iter().all(Check::has_passed);
     of_design.or(remark).unwrap_or_else(|| match results.cue {
         _ if is_changed => {
             let is_better = finding

@@ -21,8 +21,10 @@ pub struct Scorecard {
     pub selected: Option<String>,
     /// The chart, unless the run has no time series.
     pub plot: Option<Plot>,
-    /// The subject of the selected tile, if its SLO has failed.
+    /// The subject of the selected tile, if its SLO has failed in this run.
     pub(super) failed_slo: Option<String>,
+    /// The result of that SLO, if it fails only on another seed.
+    pub(super) refutation: Option<String>,
 }
 
 /// One SLO or pinned number.
@@ -44,6 +46,8 @@ pub struct TileSlo {
     /// The text below the value, such as `SLO ≤ 300 ms`.
     pub label: String,
     is_failed: bool,
+    /// The result of an SLO that fails only on another seed.
+    refutation: Option<String>,
     bound: Option<Bound>,
 }
 
@@ -69,7 +73,8 @@ impl Tile {
             }
         };
         let is_failed = check.holds == CheckOutcome::No;
-        Self { subject, metric, slo: Some(TileSlo { index, label, is_failed, bound }) }
+        let refutation = check.failing_seed.filter(|_| is_failed).map(|_| check.says.to_owned());
+        Self { subject, metric, slo: Some(TileSlo { index, label, is_failed, refutation, bound }) }
     }
 
     /// Its SLO among the `checks` of a run.
@@ -105,11 +110,13 @@ impl Scorecard {
         };
         let plot = plot.or_else(|| Plot::of(summary, "availability", None));
         let subject = |tile: &Tile| tile.subject.clone();
-        let failed_slo = selected.filter(|tile| tile.is_failed()).map(subject);
+        let refutation = selected.and_then(|tile| tile.slo.as_ref()?.refutation.clone());
+        let failed_slo =
+            selected.filter(|tile| tile.is_failed() && refutation.is_none()).map(subject);
         let selected = selected.map(subject);
         // An empty list of numbers is an author's wish to show none.
         tiles.retain(|_| view.tiles.as_ref().is_none_or(|ids| !ids.is_empty()));
-        Self { tiles, selected, plot, failed_slo }
+        Self { tiles, selected, plot, failed_slo, refutation }
     }
 
     /// True if the tile is the selected one, or another SLO on its metric.

@@ -1,6 +1,6 @@
 //! Combines the SLOs and verdicts of a run into one list with display names.
 
-use netsplit_base::caveat::Caveat;
+use netsplit_base::caveat::CaveatCode;
 use netsplit_base::result_names::{COMPARISON_SIGNS, names_verdict, result_id, result_names};
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Evidence, Metric, Summary, Verdict};
@@ -29,8 +29,10 @@ pub struct Check<'a> {
     pub says: &'a str,
     /// The violation, if the verdict has found one.
     pub evidence: Option<&'a Evidence>,
-    /// The reasons why a passing SLO may be misleading.
-    pub warnings: Vec<&'a Caveat>,
+    /// True while the run meets the SLO, and further seeds have yet to confirm it.
+    pub is_pending: bool,
+    /// Another seed on which the SLO fails, if the run meets it.
+    pub failing_seed: Option<u32>,
 }
 
 /// Lists the SLOs, then the other verdicts. A self-check of the simulator is listed only if it fails or leaves an SLO inconclusive.
@@ -48,10 +50,8 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
             holds: slo.holds,
             says: &slo.says,
             evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
-            warnings: summary
-                .caveats_of(Some(&slo.want))
-                .filter(|_| slo.holds == CheckOutcome::Yes)
-                .collect(),
+            is_pending: summary.has_warning(&slo.want, CaveatCode::Pending),
+            failing_seed: slo.failing_seed,
         });
     }
     for verdict in &summary.verdicts {
@@ -65,7 +65,8 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
                 holds: verdict.holds,
                 says: &verdict.says,
                 evidence: verdict.evidence.as_ref(),
-                warnings: Vec::new(),
+                is_pending: false,
+                failing_seed: None,
             });
         }
     }
@@ -81,7 +82,7 @@ impl Check<'_> {
     /// The outcome line of a run whose checks have no [worst](Self::worst).
     pub(crate) const ALL_PASSED: &'static str = "All checks passed";
 
-    /// The worst of the checks that are no plain pass, and the outcome line. A failure among the `topics` is named first.
+    /// The worst of the checks that have not passed, and the outcome line. A failure among the `topics` is named first.
     pub fn worst<'c>(
         mut checks: Vec<&'c Self>,
         topics: &Topics,
@@ -92,9 +93,8 @@ impl Check<'_> {
             topics.of_answer.iter().all(|id| !ids.contains(&Some(id)))
         });
         let find_outcome = |holds| checks.iter().find(|check| check.holds == holds);
-        let worst = find_outcome(CheckOutcome::No)
-            .or_else(|| find_outcome(CheckOutcome::Undecided))
-            .or_else(|| checks.iter().find(|check| !check.is_plain_pass()))?;
+        let worst =
+            find_outcome(CheckOutcome::No).or_else(|| find_outcome(CheckOutcome::Undecided))?;
         Some((worst, topics.check_line(&checks, worst, summary)))
     }
 
@@ -111,9 +111,9 @@ impl Check<'_> {
         result_id(name, result_names().map(|(_, id)| id)).unwrap_or(name)
     }
 
-    /// True if the check passed without a warning, and so is shown in green.
-    pub fn is_plain_pass(&self) -> bool {
-        self.holds == CheckOutcome::Yes && self.warnings.is_empty()
+    /// True if the check has passed.
+    pub fn has_passed(&self) -> bool {
+        self.holds == CheckOutcome::Yes
     }
 
     /// Names the failed checks, or the first of them if they do not all fit on a line. `None` if none has failed.
@@ -137,7 +137,7 @@ impl Check<'_> {
 
     /// The outcome in words.
     pub fn outcome(&self) -> &'static str {
-        if self.warnings.is_empty() { outcome_word(self.holds) } else { "passed with a warning" }
+        if self.is_pending { "pending" } else { outcome_word(self.holds) }
     }
 }
 
@@ -185,7 +185,7 @@ mod tests {
     use netsplit_scenario::scenario::Document;
     use serde_json::json;
 
-    use super::super::curves::{Point, evaluate_document};
+    use super::super::curves::evaluate_document;
     use super::*;
 
     /// The results of a run with about 500 successful requests and this SLO.
@@ -221,20 +221,5 @@ mod tests {
         assert_eq!(headline(1).unwrap(), "Availability above 5%");
         assert_eq!(headline(2).unwrap(), "Availability and p99 latency checks fail");
         assert_eq!(headline(3).unwrap(), "Availability above 5%, and 2 more");
-    }
-
-    #[test]
-    fn a_pass_with_a_warning_is_not_green() {
-        for (slo, outcome, is_green) in [
-            ("availability >= 99%", "passed", true),
-            ("availability >= 99.99%", "passed with a warning", false),
-        ] {
-            let summary = run_with_slo(slo);
-            let check = &checks(&summary)[0];
-            let point = Point::of(&summary);
-            assert_eq!((check.holds, check.outcome()), (CheckOutcome::Yes, outcome));
-            assert_eq!((check.is_plain_pass(), point.passes), (is_green, is_green));
-            assert!(point.failed.is_empty());
-        }
     }
 }

@@ -86,7 +86,7 @@ impl Point {
             failed: failed_checks.map(|check| check.failure.clone()).collect(),
             passes: summary.truncated.is_none()
                 && !checks.is_empty()
-                && checks.iter().all(Check::is_plain_pass),
+                && checks.iter().all(Check::has_passed),
         }
     }
 

@@ -49,6 +49,7 @@ pub use slow_motion::{MAX_SPEED, MIN_SPEED, Rest, SpeedProfile};
 pub use steps::{StepScene, TrySetting, WELCOME, introduction_pages, step_rival};
 
 use netsplit_analysis::experiment::TracedRerun;
+use netsplit_analysis::experiment::other_seeds::SeedCheck;
 use netsplit_analysis::experiment::store::{
     Detail, PlannedRun, RecordedRun, RunKey, RunStore, View,
 };
@@ -105,6 +106,8 @@ pub struct Session {
     /// The rerun that traces requests for an explanation, with its run number.
     tracing_rerun: Option<(u32, Box<TracedRerun>)>,
     explainer: Explainer,
+    /// The further seeds of the run on screen.
+    seed_check: Option<SeedCheck>,
     reviewer: Reviewer,
     helper: Helper,
     /// The run that this session computes as the helper of another.
@@ -255,17 +258,24 @@ impl Session {
 
     /// Replies with a run that has a picture.
     fn send_result(&mut self, number: u32, run: PlannedRun, view: &View) {
+        let mut seed_check = None;
         if let Some(stored) = self.store.get(&run.key, Detail::Summary) {
-            let replies = replies::result(number, &run.plan, stored, view);
+            let unsettled = stored.summary.as_ref().filter(|_| stored.seed_findings.is_none());
+            seed_check = unsettled.and_then(|it| SeedCheck::new(&run.plan, it, run.key.seed));
+            let seeds = seed_check.as_ref().map(SeedCheck::findings);
+            let seeds = seeds.or_else(|| stored.seed_findings.clone()).unwrap_or_default();
+            let replies = replies::result(number, &run.plan, stored, view, &seeds);
             self.responses.extend(replies.into_iter().flatten());
         }
         self.show(number, run);
+        self.seed_check = seed_check;
     }
 
     /// Makes a run the one on screen.
     fn show(&mut self, number: u32, run: PlannedRun) {
         self.store.pin(&run.key);
         self.waiting_requests.clear();
+        self.seed_check = None;
         self.explainer = Explainer::default();
         self.reviewer = Reviewer::default();
         self.finished_runs.retain(|(other, _)| *other != number);
@@ -303,9 +313,10 @@ impl Session {
     /// 1. Simulating the next run.
     /// 2. Rebuilding a cached run's event recording that a request is waiting for.
     /// 3. Computing a latency or failure breakdown, or the finding of a run.
-    /// 4. Prefetching.
-    /// 5. Reviewing the run of an own design.
-    /// 6. Rebuilding a recording that no request needs yet.
+    /// 4. Trying further seeds, unless a drag is under way.
+    /// 5. Prefetching.
+    /// 6. Reviewing the run of an own design.
+    /// 7. Rebuilding a recording that no request needs yet.
     pub fn work(&mut self, events: u32) -> Option<Response> {
         if let Some(reply) = self.next_response() {
             return Some(reply);
@@ -328,6 +339,8 @@ impl Session {
                 Some(results) => self.responses.push_back(Response::Measured(results.clone())),
                 None => self.measured_run = Some(run),
             }
+        } else if self.seed_check.is_some() && (!self.expects_move || self.prefetcher.is_idle()) {
+            self.advance_seed_check(events);
         } else if !self.prefetcher.is_idle() {
             let Self { prefetcher, documents, store, responses, .. } = self;
             let is_stored = prefetcher.advance(events, documents, store, responses);
@@ -372,6 +385,16 @@ impl Session {
                 self.query(run, query);
             }
         }
+    }
+
+    fn advance_seed_check(&mut self, events: u32) {
+        let ended = self.seed_check.take_if(|check| check.advance(events) == Progress::Ended);
+        let Some((check, (number, run))) = ended.zip(self.finished_runs.back()) else { return };
+        let findings = check.findings();
+        if let Some(stored) = self.store.get(&run.key, Detail::Summary) {
+            stored.seed_findings = Some(findings.clone());
+        }
+        self.responses.push_back(Response::Settled(*number, findings));
     }
 
     fn advance_tracing_rerun(&mut self, events: u32) {
@@ -423,6 +446,7 @@ impl Session {
             && !self.is_awaited()
             && !self.is_finding()
             && self.prefetcher.is_idle()
+            && self.seed_check.is_none()
             && self.reviewer.is_idle()
             && !should_restore
     }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use netsplit_analysis::experiment::other_seeds::SeedFindings;
 use netsplit_analysis::experiment::store::{StoredRun, View};
 use netsplit_base::summary::{Summary, Verdict};
 
@@ -25,9 +26,11 @@ pub(super) fn result(
     plan: &Plan,
     stored: &StoredRun,
     view: &View,
+    seeds: &SeedFindings,
 ) -> Option<Vec<Response>> {
     let picture = stored.picture.as_ref()?;
     let mut summary = Box::new(stored.summary.clone()?);
+    seeds.amend(&mut summary);
     add_inapplicable_verdicts(&mut summary);
     let mut replies = Vec::new();
     if picture.figure.is_some() && picture.view.figure == view.figure {

@@ -1,6 +1,7 @@
 //! The responses of a session.
 
 use netsplit_analysis::diagnosis::review::Review;
+use netsplit_analysis::experiment::other_seeds::SeedFindings;
 use netsplit_analysis::experiment::seeds::RunResults;
 use netsplit_analysis::views::{Explanation, Operations, SpaceTime};
 use netsplit_base::frame::Frame;
@@ -138,6 +139,8 @@ pub enum Response {
     Found(Box<(FindingKey, Finding)>),
     /// The review of the run with this number. It follows the first finding of an own design's run.
     Reviewed(u32, Box<Review>),
+    /// The results of further seeds for the run with this number, whose passes were pending.
+    Settled(u32, SeedFindings),
     /// A scenario and a seed for the helper.
     Delegate(ScenarioText, u32),
     /// The answer to `Message::Measure`.
@@ -155,6 +158,7 @@ impl Response {
                 | Self::Point { .. }
                 | Self::Found(_)
                 | Self::Reviewed(..)
+                | Self::Settled(..)
                 | Self::Delegate(..)
                 | Self::Measured(_)
                 | Self::Checkpoint(_)

@@ -1,4 +1,4 @@
-//! Reviews an own design's run while nothing else is to do: the impact of its incidents, and its passes on other seeds.
+//! Reviews an own design's run while nothing else is to do, for the impact of its incidents.
 
 use std::sync::Arc;
 

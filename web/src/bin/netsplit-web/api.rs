@@ -2,6 +2,7 @@
 
 use js_sys::{Array, Error, JSON, Map, Object, Reflect};
 use netsplit_analysis::diagnosis::answer::default_caveats;
+use netsplit_analysis::experiment::other_seeds::SeedCheck;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::{Line, Summary};
 use netsplit_formats::block::Source;
@@ -178,8 +179,9 @@ fn run_scenario(
     catalog: Catalog<'_>,
 ) -> Result<Summary, Issues> {
     let (link, sample_interval) = apply_options(scenario, options, catalog)?;
-    let run = runner::run_sampled(&link.document, link.seed, sample_interval)?;
+    let mut run = runner::run_sampled(&link.document, link.seed, sample_interval)?;
     let defaults = default_caveats(&run, link.seed);
+    SeedCheck::settle(&mut run, link.seed, &|| false);
     let mut summary = run.summary;
     summary.edit_caveats(|caveats| caveats.extend(defaults));
     summary.digest = Some(run.recording.digest().to_string());

@@ -130,6 +130,7 @@ mod tests {
             better: Polarity::Lower,
             note: None,
             is_lower_bound: false,
+            extra_decimals: 0,
             line: None,
         };
         let against_two = |values: [f64; 5]| {

@@ -63,6 +63,7 @@ impl Lane {
             | Response::Point { .. }
             | Response::Found(_)
             | Response::Reviewed(..)
+            | Response::Settled(..)
             | Response::Delegate(..)
             | Response::Measured(_)
             | Response::Checkpoint(_) => return None,

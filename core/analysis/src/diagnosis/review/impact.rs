@@ -132,7 +132,7 @@ impl Impact {
         let incidents = if calm.is_some() { incidents } else { Vec::new() };
         let pair = Pair {
             plan: &run.plan,
-            lists: [harms, calm.as_ref().map_or(harms, |calm| &calm.measures.harms)],
+            lists: [harms, calm.as_ref().map_or(harms, |calm| &calm.harms)],
         };
         let steps = TIMED_DAMAGES.map(|damage| pair.harmed_steps(damage));
         let periods_of = |incidents: &[Suspect]| {

@@ -1,18 +1,15 @@
-//! What the SLOs of an own design leave unsaid: the impact of its incidents, and whether its passes hold on other seeds.
+//! What the SLOs of an own design leave unsaid: the impact of its incidents.
 
 mod impact;
 mod impact_words;
-mod seeds;
 
 use std::rc::Rc;
 
-use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::summary::Summary;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::simulation::Progress;
 use netsplit_scenario::assumptions::custom_document;
 use netsplit_scenario::evaluation::harm_list::HarmList;
-use netsplit_scenario::evaluation::warnings::Caveats;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -32,26 +29,22 @@ const EVENT_BUDGET: f64 = TRIGGER_BUDGET_RATIO * EXPERIMENT_EVENT_BUDGET;
 pub struct Review {
     /// `None` if there is no incident, and no work is dropped, lost or duplicated.
     pub impact: Option<Impact>,
-    /// The SLOs whose warning about a small sample the further seeds have settled or replaced.
-    resampled_slos: Vec<String>,
-    warnings: Vec<Caveat>,
 }
 
 /// What a review reads of a rerun.
 struct Rerun {
     summary: Summary,
-    measures: Measures,
+    harms: HarmList,
 }
 
 /// Simulates a design on a seed; `None` if that run is unavailable.
 type Runner<'a> = &'a dyn Fn(&Document, u32) -> Option<Rc<Rerun>>;
 
 impl Review {
-    /// Reviews a run. The seeds are left out unless `checks_seeds`.
+    /// Reviews a run.
     pub(super) fn of(
         (run, seed): (&Run, u32),
         simulator: &Simulator<'_>,
-        checks_seeds: bool,
         is_cancelled: &dyn Fn() -> bool,
     ) -> Self {
         let spent_before = simulator.spent_events();
@@ -63,42 +56,17 @@ impl Review {
             let sample =
                 simulator.run_on_seed(std::slice::from_ref(document), other_seed).pop()??;
             let rerun = &sample.runs[0];
-            let measures =
-                Measures { harms: rerun.harms().clone(), samples: rerun.slo_samples().to_vec() };
-            Some(Rc::new(Rerun { summary: Summary::clone(rerun), measures }))
+            Some(Rc::new(Rerun { summary: Summary::clone(rerun), harms: rerun.harms().clone() }))
         };
-        Self::with_runner((run, seed), &Measures::of(run), &runner, checks_seeds)
+        Self::with_runner((run, seed), &harms_of(run), &runner)
     }
 
-    fn with_runner(
-        (run, seed): (&Run, u32),
-        baseline: &Measures,
-        runner: Runner<'_>,
-        checks_seeds: bool,
-    ) -> Self {
+    fn with_runner((run, seed): (&Run, u32), baseline: &HarmList, runner: Runner<'_>) -> Self {
         let is_whole = run.summary.truncated.is_none() && run.recording.sampled == 0;
         let Some(document) = custom_document(&run.plan).filter(|_| is_whole) else {
             return Self::default();
         };
-        let mut review = Self {
-            impact: Impact::of((document, seed), run, &baseline.harms, runner),
-            ..Self::default()
-        };
-        if checks_seeds {
-            seeds::confirm(&mut review, (document, seed), (run, &baseline.samples), runner);
-        }
-        review
-    }
-
-    /// Adds the warnings of the further seeds to those of the run, and removes those that they replace.
-    pub fn amend(&self, summary: &mut Summary) {
-        summary.edit_caveats(|caveats| {
-            caveats.retain(|caveat| {
-                caveat.code != CaveatCode::SmallSample
-                    || !caveat.slo.as_ref().is_some_and(|slo| self.resampled_slos.contains(slo))
-            });
-            caveats.extend_from_slice(&self.warnings);
-        });
+        Self { impact: Impact::of((document, seed), run, baseline, runner) }
     }
 }
 
@@ -107,49 +75,32 @@ fn is_affordable(spent: f64, run: &Run) -> bool {
     spent == 0.0 || spent + run.summary.events as f64 <= EVENT_BUDGET
 }
 
-/// What a review reads of a run, besides its summary.
-struct Measures {
-    harms: HarmList,
-    /// The sample of each SLO.
-    samples: Vec<Caveats>,
-}
-
-impl Measures {
-    fn of(run: &Run) -> Self {
-        let facts = EvaluationContext::new(&run.plan, &run.recording);
-        Self { harms: HarmList::of(&facts), samples: Caveats::samples_of_slos(&facts) }
-    }
+fn harms_of(run: &Run) -> HarmList {
+    HarmList::of(&EvaluationContext::new(&run.plan, &run.recording))
 }
 
 /// A [`Review`] that is computed in slices, so that a drag can preempt it.
 pub struct ReviewJob {
     run: Run,
     seed: u32,
-    baseline: Measures,
+    baseline: HarmList,
     /// Simulates the reruns, which thus displace none of the caller's runs.
     store: RunStore,
     reruns: Vec<(RunKey, Rc<Rerun>)>,
     pending: Option<PlannedRun>,
-    checks_seeds: bool,
 }
 
 impl ReviewJob {
     /// Starts the review of a run with its seed.
     pub fn new(run: Run, seed: u32) -> Self {
         Self {
-            baseline: Measures::of(&run),
+            baseline: harms_of(&run),
             run,
             seed,
             store: RunStore::for_studies(),
             reruns: Vec::new(),
             pending: None,
-            checks_seeds: true,
         }
-    }
-
-    /// Starts a review that measures only the Impact, which takes one rerun.
-    pub fn of_impact(run: Run, seed: u32) -> Self {
-        Self { checks_seeds: false, ..Self::new(run, seed) }
     }
 
     /// Simulates up to `events` events, and returns the review once it is complete.
@@ -172,8 +123,7 @@ impl ReviewJob {
             }
             known.map(|(_, rerun)| Rc::clone(rerun))
         };
-        let review =
-            Review::with_runner((&self.run, self.seed), &self.baseline, &runner, self.checks_seeds);
+        let review = Review::with_runner((&self.run, self.seed), &self.baseline, &runner);
         self.pending = missing.into_inner();
         self.pending.is_none().then_some(review)
     }
@@ -186,12 +136,12 @@ impl ReviewJob {
         else {
             return Progress::Running;
         };
-        let measures = Measures::of(&Run {
+        let harms = harms_of(&Run {
             plan: recorded.plan,
             recording: recorded.recording,
             summary: summary.clone(),
         });
-        self.reruns.push((run.key.clone(), Rc::new(Rerun { summary, measures })));
+        self.reruns.push((run.key.clone(), Rc::new(Rerun { summary, harms })));
         Progress::Ended
     }
 }

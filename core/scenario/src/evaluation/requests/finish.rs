@@ -7,7 +7,7 @@ use netsplit_engine::plan::{Load, NodeSettings, Plan};
 use super::counts::Totals;
 
 /// True if any user sends a limited number of requests.
-pub(in crate::evaluation) fn has_finite_workload(plan: &Plan) -> bool {
+pub(super) fn has_finite_workload(plan: &Plan) -> bool {
     let mut nodes = plan.settings[0].nodes.iter();
     nodes.any(|node| total_requests(node).is_some())
 }

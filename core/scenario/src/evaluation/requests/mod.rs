@@ -19,7 +19,6 @@ mod of_types;
 pub(super) use budget::{ERROR_BUDGET, allowed_failure_ratio};
 pub(super) use charts::{CompletionCounts, is_between_replicas};
 pub(super) use counts::{MeasuredRequests, Totals};
-pub(super) use finish::has_finite_workload as has_fixed_requests;
 pub(super) use in_flight::{GracePeriods, UsualLatency};
 pub(crate) use latency::Latencies;
 pub(super) use latency::PERCENTILES;

@@ -34,12 +34,20 @@ pub(in crate::evaluation) fn resolve_metric_id<'a>(
     facts: &EvaluationContext<'_>,
     id: &'a str,
 ) -> Option<(&'a str, Rc<MeasuredRequests>)> {
-    let (metric, Some(name)) = split_metric_id(id) else {
-        return Some((id, facts.get::<MeasuredRequests>()));
-    };
-    let mut names = facts.plan.request_types.iter();
-    let index = names.position(|type_name| type_name == name)?;
-    Some((metric, Rc::clone(&facts.get::<CountsByType>().0[index])))
+    let (metric, name) = split_metric_id(id);
+    Some((metric, MeasuredRequests::of_type(facts, name)?))
+}
+
+impl MeasuredRequests {
+    /// The requests of one type, or all of them.
+    pub(in crate::evaluation) fn of_type(
+        facts: &EvaluationContext<'_>,
+        name: Option<&str>,
+    ) -> Option<Rc<Self>> {
+        let Some(name) = name else { return Some(facts.get()) };
+        let index = facts.plan.request_types.iter().position(|type_name| type_name == name)?;
+        Some(Rc::clone(&facts.get::<CountsByType>().0[index]))
+    }
 }
 
 /// Computes the metrics of each request type, such as `p99 of search`.
@@ -62,6 +70,7 @@ pub fn metrics(facts: &EvaluationContext<'_>) -> Vec<Metric> {
                 name: format!("{} for {}", definition.name, scope_title(name)),
                 value,
                 is_lower_bound: false,
+                extra_decimals: 0,
                 unit: definition.unit,
                 definition: format!("For `{name}` requests only. {}", definition.text),
                 better: definition.better,

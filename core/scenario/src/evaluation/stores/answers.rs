@@ -14,7 +14,7 @@ use super::staleness::{Read, is_successful_read, reads_with_load_times};
 use crate::cause::{Mechanism, Part, divide_by_total};
 
 /// The stale responses, each with the id of its request. A response is as stale as the stalest value that it has read.
-pub(in crate::evaluation) struct ClientReads(Vec<(Read, u32)>);
+pub(in crate::evaluation) struct ClientReads(pub(super) Vec<(Read, u32)>);
 
 impl Derived for ClientReads {
     fn of(facts: &EvaluationContext<'_>) -> Self {
@@ -145,6 +145,14 @@ pub(in crate::evaluation) fn attribute_stale_responses(facts: &EvaluationContext
         causes.get(&Some(request)).unwrap_or(&unknown).hits(request, read.invoked)
     });
     divide_by_total(response_count(facts), parts.collect())
+}
+
+/// The parts of the metric `stale_reads`.
+pub(in crate::evaluation) fn attribute_stale_reads(facts: &EvaluationContext<'_>) -> Vec<Part> {
+    match super::scope::stale_client_reads(facts) {
+        Some(_) => attribute_stale_responses(facts),
+        None => super::stale_causes::attribute_stale_reads(facts),
+    }
 }
 
 /// The cost of a stale response to a request, in dollars.

@@ -59,7 +59,10 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let reads = calls.filter(|call| is_successful_read(call)).count();
     let judgement =
         CheckResult::checked(reads, "successful reads of a store", says.to_owned(), violation);
-    scope::covering(judgement, facts, staleness_bounds(facts.plan).map(|(store, ..)| store as u16))
+    let stores = staleness_bounds(facts.plan).map(|(store, ..)| store as u16);
+    let longest = staleness_bounds(facts.plan).map(|(_, bound, _)| bound).max();
+    let of_stores = scope::covering(judgement, facts, stores);
+    scope::with_stale_responses(facts, (BOUNDED_STALENESS.id, longest), of_stores)
 }
 
 /// Evidence of reads beyond the staleness bound: the first one, and their number.

@@ -8,7 +8,7 @@ pub(crate) mod history;
 mod key_spaces;
 pub(crate) mod linearizable;
 pub mod load;
-mod races;
+pub(super) mod races;
 pub(super) mod scope;
 mod sessions;
 mod settled;
@@ -55,7 +55,10 @@ const VERDICTS: [VerdictDefinition; 8] = [
         id: "linearizable",
         name: "Linearizability",
         applies: has_stores,
-        check: |facts| facts.get::<linearizable::StoresVerdict>().0.clone(),
+        check: |facts| {
+            let of_stores = facts.get::<linearizable::StoresVerdict>().0.clone();
+            scope::with_stale_responses(facts, ("linearizable", None), of_stores)
+        },
     },
     sessions::SEQUENTIAL,
     sessions::READ_YOUR_WRITES,
@@ -74,7 +77,7 @@ const METRICS: [MetricDefinition; 7] = [
         better: Polarity::Lower,
         shown: DisplayPriority::First,
         line: Some(("staleness", "stale")),
-        text: "Percentage of successful store reads in the measurement window that returned stale data. No staleness metric judges a store of counters or sets; use `everywhere` for those. A read is stale if it misses a newer write that was acknowledged before the read began. Of two writes, the second counts as newer only if it began after the store acknowledged the first. Missing a concurrent write does not make a read stale.",
+        text: "Percentage of successful store reads in the measurement window that returned stale data. No staleness metric judges a store of counters or sets; use `everywhere` for those. A read is stale if it misses a newer write that was acknowledged before the read began. Of two writes, the second counts as newer only if it began after the store acknowledged the first. Missing a concurrent write does not make a read stale. In your own design, an SLO on this metric counts the responses to clients, so a cache's stale response is a stale read.",
         applies: has_stores,
         measure: stale_read_ratio,
         note: no_note,
@@ -208,12 +211,22 @@ fn max_staleness(facts: &EvaluationContext<'_>) -> Option<f64> {
 }
 
 fn stale_read_ratio(facts: &EvaluationContext<'_>) -> Option<f64> {
-    staleness::stale_ratio(facts.get::<StoreReads>().measured(facts))
+    match scope::stale_client_reads(facts) {
+        Some(responses) => responses.stale_ratio(facts),
+        None => staleness::stale_ratio(facts.get::<StoreReads>().measured(facts)),
+    }
 }
 
 /// The chart of the stale read ratio, by completion time.
 fn stale_ratio_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let time_axis = TimeAxis::of(facts.recording);
+    if let Some(responses) = scope::stale_client_reads(facts) {
+        let requests = facts.recording.operations.iter();
+        let served = requests.filter(|request| request.is_success() && !request.kind.mutates());
+        let served = time_axis.count(served.map(|request| request.completed));
+        let stale = time_axis.count(responses.0.iter().map(|(read, _)| read.completed));
+        return vec![Line::new("stale", time_axis.shares(&stale, &served))];
+    }
     let reads = facts.get::<StoreReads>();
     let completions = |stale_only: bool| {
         let wanted = reads.0.iter().filter(move |read| !stale_only || read.is_stale());

@@ -25,14 +25,19 @@ use super::staleness::{has_registers, is_successful_read};
 use crate::node_kinds::surviving_rows;
 use crate::stores::is_acknowledged_write;
 
-/// The text of a warning for each kind of race that a run has.
-pub(super) struct Races(pub(super) Vec<String>);
+/// A message for each kind of race that a run has.
+pub(in crate::evaluation) struct Races {
+    pub(in crate::evaluation) lost_updates: Option<String>,
+    pub(in crate::evaluation) early_events: Option<String>,
+}
 
 impl Derived for Races {
     fn of(facts: &EvaluationContext<'_>) -> Self {
         let requests = ByRequest::of(facts);
-        let texts = [lost_updates(facts, &requests), early_events(facts, &requests)];
-        Self(texts.into_iter().flatten().collect())
+        Self {
+            lost_updates: lost_updates(facts, &requests),
+            early_events: early_events(facts, &requests),
+        }
     }
 }
 
@@ -126,9 +131,10 @@ fn lost_updates(facts: &EvaluationContext<'_>, requests: &ByRequest) -> Option<S
     }
     let (store, count) = worst(&races)?;
     Some(format!(
-        "This SLO does not cover lost updates: {} read a value from {}, and overwrote it after another request had changed it. To prevent that, use `compare_and_set`, a transaction or a lock.",
+        "Updates may be lost: {} read a value from {}, and overwrote it after another request had changed it. If the write depends on that read, make it `{{ compare_and_set: {} }}`; otherwise remove the read, or move it after the write.",
         counted(count, "request"),
-        label(facts.plan, store)
+        label(facts.plan, store),
+        facts.plan.shape.topology.nodes[usize::from(store)].name
     ))
 }
 
@@ -178,7 +184,7 @@ fn early_events(facts: &EvaluationContext<'_>, requests: &ByRequest) -> Option<S
     }
     let ((consumer, store), count) = worst(&races)?;
     Some(format!(
-        "This SLO does not cover the order of a row and its event: for {}, {} read the row from {} before the publisher had written it. Publish after the write, or use an outbox.",
+        "An event can overtake its row: for {}, {} read the row from {} before the publisher had written it. Publish after the write, or use an outbox.",
         counted(count, "event"),
         label(plan, consumer),
         label(plan, store)

@@ -1,19 +1,23 @@
-//! The scope of a pass: the stores that it covers, and the harm that clients suffer outside them.
+//! The scope of a check on data: the stores that it covers and, in an own design, what clients got.
 
-use netsplit_base::caveat::{Caveat, CaveatCode};
+use std::rc::Rc;
+
 use netsplit_base::collections::SortedSet;
 use netsplit_base::params::join_names;
-use netsplit_base::summary::CheckOutcome;
+use netsplit_base::summary::{CheckOutcome, Evidence};
+use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT};
+use netsplit_checker::history::Completion;
+use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext, IN_TRANSIT, Loss};
 use netsplit_engine::recording::StoreCall;
 
 use super::answers::ClientReads;
 use super::client_view::ClientView;
-use super::races::Races;
-use super::staleness::{self, StoreReads, is_successful_read};
+use super::history::completion;
+use super::staleness::is_successful_read;
+use crate::assumptions::custom_document;
 use crate::node_kinds::pending_predicate;
-use crate::results::Declaration;
+use crate::violations;
 
 /// Adds the stores that a pass covers to its message.
 pub(in crate::evaluation) fn covering(
@@ -52,57 +56,78 @@ pub(super) fn read_stores(facts: &EvaluationContext<'_>, operations: &[StoreCall
     spaces.flat_map(|(space, _)| view.spaces.members(space)).collect()
 }
 
-/// The warnings on an SLO on data, about the harm that lies outside its scope. A lab explains its own races.
-pub(in crate::evaluation) fn warnings(facts: &EvaluationContext<'_>, id: &str) -> Vec<Caveat> {
-    let mut texts = Vec::from_iter(harm_outside_stores(facts, id));
-    if Declaration::of(id).is_some_and(Declaration::checks_correctness) && !facts.plan.source.is_lab
-    {
-        texts.extend_from_slice(&facts.get::<Races>().0);
-    }
-    texts.into_iter().map(|text| CaveatCode::OutsideScope.with(text)).collect()
-}
-
-/// The warning on an SLO that judges only the stores, if clients got stale responses or lost writes elsewhere.
-fn harm_outside_stores(facts: &EvaluationContext<'_>, id: &str) -> Option<String> {
-    let shape = &facts.plan.shape;
+/// True if an SLO of an own design is on one of these results, and clients reach the stores through other nodes.
+pub(in crate::evaluation) fn takes_client_view(
+    facts: &EvaluationContext<'_>,
+    ids: &[&str],
+) -> bool {
+    let (plan, shape) = (facts.plan, &facts.plan.shape);
     let mut entry_nodes =
         shape.client_routes.iter().flatten().map(|route| shape.routes[usize::from(*route)].to);
-    if facts.recording.sampled > 0
-        || entry_nodes.all(|node| shape.traits[usize::from(node)].is_store)
-    {
-        return None;
-    }
-    match id {
-        "linearizable" | "bounded-staleness" | "stale_reads" => stale_responses(facts),
-        "nothing-lost" | "writes_lost" => undelivered_writes(facts),
-        _ => None,
-    }
+    custom_document(plan).is_some()
+        && ids.iter().any(|id| plan.wants(id))
+        && entry_nodes.any(|node| !shape.traits[usize::from(node)].is_store)
 }
 
-fn stale_responses(facts: &EvaluationContext<'_>) -> Option<String> {
+/// The clients' reads, if they decide the stale reads of a run: an SLO takes their view, and some were stale.
+pub(super) fn stale_client_reads(facts: &EvaluationContext<'_>) -> Option<Rc<ClientReads>> {
+    let is_wanted = takes_client_view(facts, &["linearizable", "stale_reads"]);
+    is_wanted.then(|| facts.get::<ClientReads>()).filter(|it| it.stale_ratio(facts) > Some(0.0))
+}
+
+/// Fails a check that the stores have not failed, if a client got a response that was out of date for longer than `bound`.
+pub(super) fn with_stale_responses(
+    facts: &EvaluationContext<'_>,
+    (id, bound): (&str, Option<Span>),
+    of_stores: CheckResult,
+) -> CheckResult {
+    if of_stores.holds == CheckOutcome::No || !takes_client_view(facts, &[id]) {
+        return of_stores;
+    }
     let responses = facts.get::<ClientReads>();
-    let at_stores = staleness::longest(facts.get::<StoreReads>().measured(facts));
-    let ratio = responses.stale_ratio(facts)?;
-    (responses.max_staleness(facts)? > at_stores.unwrap_or_default()).then(|| {
-        format!(
-            "This SLO covers only the reads that reach a store, but {} of the responses to clients were stale. To check those, use `stale_answers`.",
-            Unit::Share.print(ratio)
-        )
-    })
+    let stale: Vec<_> = responses.0.iter().filter(|(it, _)| Some(it.outdated) > bound).collect();
+    let Some((read, request)) = stale.first() else { return of_stores };
+    violations::report(facts, stale.len());
+    let says = format!(
+        "Clients got {}. At {:.3} s, request #{request} got a value that was {} out of date.",
+        Unit::counted(stale.len() as u32, "stale response"),
+        read.invoked.as_secs(),
+        Unit::Seconds.print(read.outdated.as_secs())
+    );
+    let (at, requests) = (read.invoked.as_secs(), vec![*request]);
+    CheckResult::failed(says.clone(), Evidence { at, requests, processes: Vec::new(), says })
 }
 
-fn undelivered_writes(facts: &EvaluationContext<'_>) -> Option<String> {
-    let view = facts.get::<ClientView>();
-    view.undelivered.first()?;
-    let is_pending = pending_predicate(facts);
-    let is_lost = |write: &&StoreCall| {
-        write.completed + IN_TRANSIT < facts.recording.end && !is_pending(write.request)
-    };
-    let lost: Vec<_> = view.undelivered.iter().filter(is_lost).map(|write| write.store).collect();
-    lost.first()?;
-    Some(format!(
-        "This SLO covers only the writes that a store has acknowledged, but some writes that succeeded for clients were never acknowledged by {} (writes: {}).",
-        labels(facts, lost.iter().copied()),
-        Unit::Count.print(lost.len() as f64)
-    ))
+/// The writes that succeeded for their clients, and that no store has acknowledged.
+#[derive(Default)]
+pub(in crate::evaluation) struct UnstoredWrites {
+    pub(in crate::evaluation) lost: Vec<Loss>,
+    /// The number of writes that a store may have applied without a response.
+    pub(in crate::evaluation) unconfirmed: usize,
+}
+
+impl Derived for UnstoredWrites {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
+        if !takes_client_view(facts, &["nothing-lost", "writes_lost"]) {
+            return Self::default();
+        }
+        let view = facts.get::<ClientView>();
+        let is_pending = pending_predicate(facts);
+        let unanswered: SortedSet<_> = (facts.recording.store_calls.iter())
+            .filter(|call| call.kind.mutates() && completion(call) == Completion::Unknown)
+            .map(|call| (call.request, view.spaces.space_of(call.store)))
+            .collect();
+        let overdue = view.undelivered.iter().filter(|write| {
+            write.completed + IN_TRANSIT < facts.recording.end && !is_pending(write.request)
+        });
+        let (unconfirmed, lost): (Vec<&StoreCall>, Vec<_>) =
+            overdue.partition(|write| unanswered.contains(&(write.request, write.store)));
+        let loss = |write: &StoreCall| Loss {
+            at: write.completed,
+            process: facts.plan.shape.topology.nodes[usize::from(write.store)].first,
+            key: write.key,
+            value: write.value,
+        };
+        Self { lost: lost.into_iter().map(loss).collect(), unconfirmed: unconfirmed.len() }
+    }
 }

@@ -1,13 +1,11 @@
-//! The limits of the model of a host: its clocks, its disk and its steady speed.
+//! The limits of the model of a host: its clocks and its disk.
 
 use netsplit_engine::kernel::Effect;
-use netsplit_engine::observer::EvaluationContext;
-use netsplit_engine::plan::sliders::injected_faults;
-use netsplit_engine::plan::{Plan, PlannedFault, Slo};
+use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::write_values::has_idempotency_keys;
 
-use crate::{evaluation, node_kinds, stores};
+use crate::{node_kinds, stores};
 
 /// True if a fault with a selected effect hits a process of the node during the run.
 fn is_hit_by_fault(
@@ -50,34 +48,4 @@ pub(super) fn has_fast_disk_in_slowdown(plan: &Plan, recording: &Recording, node
         && !plan.source.is_lab
         && is_hit_by_fault(plan, recording, node, &is_slowdown)
         && !is_hit_by_fault(plan, recording, node, &|fault| is_slowdown(fault) && fault.hits_disk)
-}
-
-/// An SLO that allows a higher ratio of stale reads already tolerates replicas that fall behind at times.
-const MAX_STRICT_STALE_RATIO: f64 = 0.01;
-
-/// True if an SLO wants fresh reads, and gets them from a store that does not guarantee them, outside a lab.
-pub(super) fn has_replicas_in_lockstep(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    (stores::has_weak_reads_without_lag(&plan.settings[0].nodes[node])
-        || stores::reads_at_followers(plan, node))
-        && meets_freshness_slo(plan, recording)
-}
-
-/// True if an SLO wants fresh reads, and gets them in a run with faults from a leader that does not confirm its leadership.
-pub(super) fn has_untested_local_reads(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    stores::reads_at_unconfirmed_leader(plan, node)
-        && injected_faults(plan).next().is_some()
-        && meets_freshness_slo(plan, recording)
-}
-
-/// True if an SLO wants fresh reads and no read is stale, outside a lab.
-fn meets_freshness_slo(plan: &Plan, recording: &Recording) -> bool {
-    let stale_reads = || {
-        evaluation::measure(&EvaluationContext::new(plan, recording), Some(&["stale_reads"]))
-            .first()?
-            .value
-    };
-    let is_strict = |goal: &Slo| matches!(goal, Slo::Metric { id, bound, .. } if id == "stale_reads" && *bound <= MAX_STRICT_STALE_RATIO);
-    (plan.wants("linearizable") || plan.goals.iter().any(|(_, goal)| is_strict(goal)))
-        && !plan.source.is_lab
-        && stale_reads() == Some(0.0)
 }

@@ -73,19 +73,3 @@ pub(crate) fn has_disk_stall(plan: &Plan, recording: &Recording, node: usize) ->
         longest_disk_stall(recording, node) > parameters.election_min
     })
 }
-
-/// True if followers serve reads.
-pub(crate) fn reads_at_followers(plan: &Plan, node: usize) -> bool {
-    matches!(read_mode(plan, node), Some(ReadMode::Any | ReadMode::Causal))
-}
-
-/// True if a leader serves reads without confirming its leadership.
-pub(crate) fn reads_at_unconfirmed_leader(plan: &Plan, node: usize) -> bool {
-    matches!(read_mode(plan, node), Some(ReadMode::LeaderLocal))
-}
-
-/// The read mode of a store with several replicas.
-fn read_mode(plan: &Plan, node: usize) -> Option<ReadMode> {
-    let RaftSettings { parameters, .. } = raft_settings(plan, node)?;
-    (plan.shape.topology.nodes[node].replicas > 1).then_some(parameters.read_mode)
-}

@@ -46,6 +46,12 @@ pub(super) fn with_histories<T>(
     read(&all.0.iter().filter(is_wanted).copied().collect::<Vec<_>>())
 }
 
+/// True if every event went to a consumer that ignores a repeated one.
+pub(crate) fn absorbs_repeats(facts: &EvaluationContext<'_>) -> bool {
+    let idempotent = facts.get::<super::repeats::IdempotentConsumers>();
+    facts.get::<DeliveryHistories>().0.iter().all(|history| idempotent.includes(history))
+}
+
 /// The value of a metric that is declared for single topics.
 pub(crate) fn value(facts: &EvaluationContext<'_>, id: &str, topic: Option<&str>) -> Option<f64> {
     with_histories(facts, topic, &|histories| {
@@ -76,6 +82,7 @@ pub(crate) fn metric(facts: &EvaluationContext<'_>, id: &str) -> Option<Metric> 
         name: format!("{} for {}", definition.name, scope_title(topic)),
         value: value(facts, name, Some(topic)),
         is_lower_bound: false,
+        extra_decimals: 0,
         unit: definition.unit,
         definition: format!("For the topic `{topic}` only. {}", definition.text),
         better: definition.better,

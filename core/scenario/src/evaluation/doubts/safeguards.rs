@@ -1,28 +1,35 @@
-//! Notices of the safeguards that the model has built in, in a run that relies on them. A real system without the safeguard has a bug that the
-//! run cannot show.
+//! Safeguards that the model has built in, in a run that relies on them. A real system without the safeguard has a bug that the run cannot show.
+//!
+//! A lab lists its own simplifications instead.
 
 use netsplit_base::caveat::{Caveat, CaveatCode};
-use netsplit_base::summary::{CheckOutcome, Verdict};
+use netsplit_base::result_names::split_metric_id;
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::{Plan, Slo};
 
 use crate::assumptions::custom_document;
-use crate::node_kinds;
+use crate::node_kinds::{self, topics};
 use crate::scenario::{Kind, Scenario};
 
-/// A lab has none, because it lists its own simplifications.
-pub(super) fn notices(facts: &EvaluationContext<'_>, verdicts: &[Verdict]) -> Vec<Caveat> {
-    let Some(document) = custom_document(facts.plan) else {
+pub(super) fn doubt(facts: &EvaluationContext<'_>, goal: &Slo) -> Option<Caveat> {
+    let document = custom_document(facts.plan)?;
+    let text = match split_metric_id(goal.id()).0 {
+        "no-event-twice" | "events_twice" | "exactly-once" if !topics::absorbs_repeats(facts) => {
+            single_relay(facts.plan, &*document.scenario().ok()?)
+        }
+        "events_repeated" => single_relay(facts.plan, &*document.scenario().ok()?),
+        "all-or-compensated" | "torn_sagas" => retried_compensation(facts),
+        "serializable" | "anomalies" => unrelated_reads(facts),
+        _ => None,
+    };
+    text.map(|text| CaveatCode::AssumedSafeguard.with(text))
+}
+
+pub(super) fn notices(facts: &EvaluationContext<'_>) -> Vec<Caveat> {
+    let Some(scenario) = custom_document(facts.plan).and_then(|it| it.scenario().ok()) else {
         return Vec::new();
     };
-    let is_serializable = verdicts
-        .iter()
-        .any(|verdict| verdict.id == "serializable" && verdict.holds == CheckOutcome::Yes);
-    let texts = [
-        document.scenario().ok().and_then(|scenario| single_relay(facts.plan, &scenario)),
-        retried_compensation(facts),
-        is_serializable.then(|| unrelated_reads(facts)).flatten(),
-    ];
+    let texts = [single_relay(facts.plan, &scenario), retried_compensation(facts)];
     texts.into_iter().flatten().map(|text| CaveatCode::AssumedSafeguard.with(text)).collect()
 }
 
@@ -90,6 +97,6 @@ fn retried_compensation(facts: &EvaluationContext<'_>) -> Option<String> {
 fn unrelated_reads(facts: &EvaluationContext<'_>) -> Option<String> {
     let [first, second] = node_kinds::split_read(facts)?.map(|node| node_name(facts.plan, node));
     Some(format!(
-        "`serializable` treats one request's reads of {first} and {second} as unrelated transactions, so it does not see their read skew: such a request may find another request's write in only one of the two."
+        "`serializable` treats one request's reads of {first} and {second} as unrelated transactions, so it does not see their read skew: such a request may find another request's write in only one of the two. To rule that out, read both in one two-phase commit."
     ))
 }

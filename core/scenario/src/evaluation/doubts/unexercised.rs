@@ -1,50 +1,129 @@
 //! The parts of a scenario that a run did not exercise, so that a pass says nothing about them.
 
+use std::cell::Cell;
+
 use netsplit_base::caveat::{Caveat, CaveatCode};
-use netsplit_base::params::Field;
-use netsplit_base::params::join_names;
+use netsplit_base::params::{Field, capitalize, join_names};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::kernel::Effect;
-use netsplit_engine::observer::{EvaluationContext, checked_ratio};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::sliders::injected_faults;
-use netsplit_engine::plan::{FaultSchedule, Plan, PlannedFault, ResolvedTarget, Shape};
+use netsplit_engine::plan::{
+    FaultSchedule, Notice, Plan, PlannedFault, ResolvedTarget, Shape, Slo,
+};
+use netsplit_engine::recording::Recording;
 use netsplit_engine::simulation::outages::measured_downtime;
-use netsplit_engine::vocabulary::Outcome;
 
+use super::idle_nodes::IdleNodes;
 use crate::assumptions::custom_document;
 use crate::node_kinds::{exposed_periods, transaction_counts};
+use crate::results::Declaration;
 use crate::scenario::part_slider::PartSlider;
 use crate::scenario::{Document, FaultKind};
-
-/// The read ratios at an orchestrator above which a caveat is raised: `.0` if a default causes the reads, `.1` otherwise.
-const MIN_READ_RATIOS: (f64, f64) = (0.2, 0.6);
 
 /// Random outages with less than this ratio of their expected downtime are reported.
 const MIN_DOWNTIME_RATIO: f64 = 0.25;
 
-/// The findings that depend on the seed.
-pub(super) fn run_caveats(facts: &EvaluationContext<'_>) -> Vec<Caveat> {
-    if facts.recording.truncated.is_some() {
-        return Vec::new();
+/// The SLOs that a gap leaves untested.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Scope {
+    All,
+    /// Metrics, which cover only the measurement window.
+    Metrics,
+    /// The guarantees of transactions.
+    Correctness,
+}
+
+/// What a run did not exercise, each as a message with its scope.
+struct Gaps {
+    of_design: Vec<(Scope, String)>,
+    of_faults: Vec<(Scope, String)>,
+}
+
+struct ExcusesFaults(Cell<bool>);
+
+impl Derived for ExcusesFaults {
+    fn of(_: &EvaluationContext<'_>) -> Self {
+        Self(Cell::new(false))
     }
-    let faults = 0..facts.plan.faults.len();
-    let mut messages: Vec<_> =
-        faults.filter_map(|fault| rare_outages_warning(facts, fault)).collect();
-    if let Some(document) = custom_document(facts.plan) {
-        if let Ok(scenario) = document.scenario() {
-            messages.extend(super::idle_nodes::warnings(facts, &scenario));
+}
+
+/// Lets SLOs pass although a fault has missed, for a run whose faults an experiment has drawn.
+pub fn excuse_missed_faults(facts: &EvaluationContext<'_>) {
+    facts.get::<ExcusesFaults>().0.set(true);
+}
+
+impl Derived for Gaps {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
+        let (plan, recording) = (facts.plan, facts.recording);
+        let for_all = |text| (Scope::All, text);
+        let mut of_faults: Vec<_> =
+            missed_faults(plan, recording).into_iter().map(|(_, text)| for_all(text)).collect();
+        let unmeasured = unmeasured_faults(plan, &recording.resolved_targets);
+        of_faults.extend(unmeasured.into_iter().map(|caveat| (Scope::Metrics, caveat.text)));
+        let outages = (0..plan.faults.len()).filter_map(|fault| rare_outages(facts, fault));
+        of_faults.extend(outages.map(for_all));
+        let mut of_design = Vec::new();
+        if let Some(document) = custom_document(plan)
+            && let Ok(scenario) = document.scenario()
+        {
+            let idle = IdleNodes::of(facts, &scenario);
+            of_design.extend(idle.unconnected.map(for_all));
+            of_faults.extend(idle.faulted.or_else(|| idle_chaos(plan, document)).map(for_all));
+            if recording.sampled == 0 {
+                let crash = idle_coordinator(facts, document);
+                of_faults.extend(crash.map(|text| (Scope::Correctness, text)));
+                let skipped = skipped_steps(facts).or_else(|| no_writes(facts, document));
+                of_design.extend(skipped.map(for_all));
+            }
         }
-        messages.extend(idle_chaos_warning(facts.plan, document));
-        if facts.recording.sampled == 0 {
-            messages.extend(idle_coordinator_warning(facts, document));
-            messages.extend(
-                skipped_steps_warning(facts, document)
-                    .or_else(|| no_writes_warning(facts, document)),
-            );
-        }
+        Self { of_design, of_faults }
     }
-    messages.into_iter().map(|text| CaveatCode::NotExercised.with(text)).collect()
+}
+
+pub(super) fn doubt(facts: &EvaluationContext<'_>, goal: &Slo) -> Option<Caveat> {
+    let gaps = facts.get::<Gaps>();
+    let of_faults = gaps.of_faults.iter().filter(|_| !facts.get::<ExcusesFaults>().0.get());
+    let (_, text) = gaps.of_design.iter().chain(of_faults).find(|(scope, _)| match scope {
+        Scope::All => true,
+        Scope::Metrics => matches!(goal, Slo::Metric { .. }),
+        Scope::Correctness => {
+            Declaration::of(goal.id()).is_some_and(Declaration::checks_correctness)
+        }
+    })?;
+    Some(CaveatCode::NotExercised.with(text.clone()))
+}
+
+pub(super) fn notices(facts: &EvaluationContext<'_>) -> Vec<Caveat> {
+    let gaps = facts.get::<Gaps>();
+    let texts = gaps.of_design.iter().chain(&gaps.of_faults);
+    texts.map(|(_, text)| CaveatCode::NotExercised.with(text.clone())).collect()
+}
+
+/// The paths of the faults that hit nothing. Their gaps replace the plan's notices about them.
+pub(crate) fn missed_fault_paths<'a>(plan: &'a Plan, recording: &Recording) -> Vec<&'a str> {
+    missed_faults(plan, recording).into_iter().map(|(path, _)| path).collect()
+}
+
+/// The path of each fault that hit nothing, with the reason.
+fn missed_faults<'a>(plan: &'a Plan, recording: &Recording) -> Vec<(&'a str, String)> {
+    let mut notices = crate::evaluation::missed_faults(plan, recording);
+    notices.extend(recording.resolved_targets.iter().filter_map(|target| target.notice(plan)));
+    let mut first = 0;
+    let missed = |parts: &'a [PlannedFault]| {
+        let mut indices = first..first + parts.len() as u32;
+        first = indices.end;
+        let path = parts[0].path.as_str();
+        let is_about = |notice: &&Notice| notice.path == path;
+        let is_late = parts.iter().all(|fault| fault.from >= Instant::ZERO + plan.duration);
+        let is_void = is_late || !indices.any(|index| recording.does_something(plan, index));
+        let of_plan = plan.notices.iter().find(is_about).filter(|_| is_void);
+        let Notice { problem, advice, .. } = of_plan.or_else(|| notices.iter().find(is_about))?;
+        let name = fault_name(plan, &parts[0]);
+        Some((path, format!("{name} was not tested: {problem}. {}.", capitalize(advice))))
+    };
+    plan.faults.chunk_by(|fault, next| fault.origin == next.origin).filter_map(missed).collect()
 }
 
 /// The faults that happen only in the warm-up or the cool-down. A fault whose target resolved to nothing has its own notice.
@@ -98,7 +177,7 @@ pub(super) fn fault_name(plan: &Plan, fault: &PlannedFault) -> String {
     format!("The fault \u{201c}{name}\u{201d}")
 }
 
-fn rare_outages_warning(facts: &EvaluationContext<'_>, index: usize) -> Option<String> {
+fn rare_outages(facts: &EvaluationContext<'_>, index: usize) -> Option<String> {
     let fault = &facts.plan.faults[index];
     let (from, to) = facts.plan.window;
     let Some(FaultSchedule::Outages(outages)) = fault.turns else {
@@ -121,7 +200,7 @@ fn rare_outages_warning(facts: &EvaluationContext<'_>, index: usize) -> Option<S
     })
 }
 
-fn idle_chaos_warning(plan: &Plan, document: &Document) -> Option<String> {
+fn idle_chaos(plan: &Plan, document: &Document) -> Option<String> {
     let scenario = document.scenario().ok()?;
     let (_, fault) = scenario.faults.iter().enumerate().find(|(index, fault)| {
         matches!(fault.kind, FaultKind::Chaos(_))
@@ -132,11 +211,13 @@ fn idle_chaos_warning(plan: &Plan, document: &Document) -> Option<String> {
                 .any(|drawn| drawn.origin as usize == *index && drawn.does_something())
     })?;
     let name = fault.name().map(|name| format!(" \u{201c}{name}\u{201d}")).unwrap_or_default();
-    Some(format!("The `chaos` entry{name} drew no fault."))
+    Some(format!(
+        "The `chaos` entry{name} drew no fault. Raise `duration`, or the number of its faults."
+    ))
 }
 
-/// Warns if every crash of an orchestrator fell between its transactions, so that no recovery was tested.
-fn idle_coordinator_warning(facts: &EvaluationContext<'_>, document: &Document) -> Option<String> {
+/// Says if every crash of an orchestrator fell between its transactions, so that no recovery was tested.
+fn idle_coordinator(facts: &EvaluationContext<'_>, document: &Document) -> Option<String> {
     let scenario = document.scenario().ok()?;
     let mut warning = None;
     for fault in &facts.plan.faults {
@@ -166,40 +247,17 @@ fn idle_coordinator_warning(facts: &EvaluationContext<'_>, document: &Document) 
     warning
 }
 
-/// Warns if many calls to an orchestrator were reads, which skip its steps.
-fn skipped_steps_warning(facts: &EvaluationContext<'_>, document: &Document) -> Option<String> {
-    let shape = &facts.plan.shape;
-    transaction_counts(facts).into_iter().find_map(|(node, begun, committed)| {
-        let mut calls = 0_u64;
-        let mut successes = 0_u64;
-        for (route, series) in shape.routes.iter().zip(&facts.recording.routes) {
-            if route.to == node && route.from != node {
-                calls += series.originals;
-                successes += series.outcomes[Outcome::Success as usize];
-            }
-        }
-        // A read succeeds without a commit, and begins no transaction.
-        let read_ratio = checked_ratio(
-            successes.saturating_sub(committed).min(calls.saturating_sub(begun)),
-            calls,
-        )?;
-        let advice = unset_operations_advice(shape, document, node)
-            .or_else(|| unset_mix_advice(shape, document, node));
-        (read_ratio > if advice.is_some() { MIN_READ_RATIOS.0 } else { MIN_READ_RATIOS.1 }).then(
-            || {
-                format!(
-                    "At least {} of the calls to {} were reads, which skip its steps. {}",
-                    Unit::Share.print(read_ratio),
-                    shape.topology.nodes[usize::from(node)].name,
-                    advice.as_deref().unwrap_or("Only a write starts a transaction.")
-                )
-            },
-        )
-    })
+/// Says if an orchestrator began no transaction.
+fn skipped_steps(facts: &EvaluationContext<'_>) -> Option<String> {
+    let (node, ..) = transaction_counts(facts).into_iter().find(|(_, begun, _)| *begun == 0)?;
+    Some(format!(
+        "No request ran the steps of {}, because only a write starts a transaction. Send it requests with `operation: write`.",
+        facts.plan.shape.topology.nodes[usize::from(node)].label
+    ))
 }
 
-/// Warns if a run with faults sent only reads to a replicated store.
-fn no_writes_warning(facts: &EvaluationContext<'_>, document: &Document) -> Option<String> {
+/// Says if a run with faults sent only reads to a replicated store.
+fn no_writes(facts: &EvaluationContext<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
     injected_faults(facts.plan).find(|fault| fault.does_something())?;
     let mut stores = (0..shape.traits.len())
@@ -239,16 +297,4 @@ fn unset_operations_advice(shape: &Shape, document: &Document, node: u16) -> Opt
             "A request type without `operation` is a read ({}). In `requests`, add `operation: write` to each type that writes.", join_names(names)
         ))
     })
-}
-
-fn unset_mix_advice(shape: &Shape, document: &Document, node: u16) -> Option<String> {
-    let client = upstream_clients(shape, node).find(|client| {
-        let workload = &document.value()["workload"][client];
-        [&workload["mix"]["reads"], &workload["mix"]["requests"], &workload["journey"]]
-            .iter()
-            .all(|value| value.is_null())
-    })?;
-    Some(format!(
-        "`mix.reads` is not set, so most requests are reads. Add `mix: {{ reads: 0% }}` to `workload.{client}`."
-    ))
 }
