@@ -56,7 +56,8 @@ export const cases = [
   return {
     name: `TCP, ${mode}, ${load.rate} requests/s, ${load.loss} % loss`,
     metrics: ["p50", "p90", "p99"],
-    runs: 5,
+    // A few timeouts decide the tail of a busy multiplexed connection, so it varies widely between seeds.
+    runs: mode === "multiplexed" && load.rate >= 500 ? 40 : 5,
     scenario: scenario(experiment),
     skip,
     measure: () => measure(experiment),

@@ -1,10 +1,11 @@
 //! The simulation kernel: event queue, network, clocks, disks and fault effects. It is independent of node kinds.
 //!
 //! Ordering and loss are modelled per connection. `Network` decides the fate of each transmission.
-//! `Streams` handles messages that share a connection, where loss recovery depends on later traffic.
+//! `Streams` handles messages that share a connection, where loss recovery depends on later traffic and on the congestion window.
 
 mod clock;
 mod condition;
+mod congestion;
 mod disk;
 mod network;
 mod queue;
@@ -17,7 +18,7 @@ pub use condition::{Conditions, Effect, LinkCondition, ProcessCondition};
 pub use disk::Disk;
 pub use network::LinkProfile;
 pub(crate) use network::{MessageRng, Network, Transit};
-pub(crate) use network::{RETRANSMISSION_LIMIT, transmission_offsets};
+pub(crate) use network::{RETRANSMISSION_LIMIT, is_lossy, transmission_offsets};
 pub(crate) use queue::Sequence;
 pub use queue::{Class, Queue};
-pub(crate) use streams::{Expiry, SegmentId, StreamId, Streams};
+pub(crate) use streams::{Outgoing, SegmentId, StreamId, Streams};

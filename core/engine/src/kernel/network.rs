@@ -183,6 +183,20 @@ impl<M> Network<M> {
         )
     }
 
+    /// Transmits a message in another message's segment, so that it is not lost on its own. Returns its arrival time.
+    pub(crate) fn transmit_coalesced(
+        &mut self,
+        now: Instant,
+        link: u32,
+        (profile, condition): (&LinkProfile, LinkCondition),
+        size: u64,
+        luck: MessageRng,
+    ) -> Instant {
+        self.reserve_bandwidth(now, link, profile, size)
+            + condition.extra
+            + profile.latency.sample(luck.draw(Purpose::Latency, 0))
+    }
+
     /// Reserves a link's bandwidth for a message, and returns the time at which the message's last byte is sent.
     pub(crate) fn reserve_bandwidth(
         &mut self,
@@ -263,8 +277,9 @@ impl LinkState {
     }
 }
 
+/// True if the link loses packets at random.
 #[inline]
-fn is_lossy(profile: &LinkProfile, condition: LinkCondition) -> bool {
+pub(crate) fn is_lossy(profile: &LinkProfile, condition: LinkCondition) -> bool {
     profile.loss > 0.0 || condition.loss > 0.0 || profile.added_loss > 0.0
 }
 

@@ -171,7 +171,7 @@ pub struct TimerList(pub(super) TimerOwner);
 #[derive(Clone, Copy, Debug)]
 pub(super) enum TimerOwner {
     Attempts(RouteTimers),
-    /// The retransmission timers of a message on an ordered stream.
+    /// The timers of an ordered stream: those of a segment, or of its congestion window.
     Segment(SegmentId),
     /// The retransmission timer of a packet that has a connection to itself.
     LostPacket {

@@ -44,7 +44,7 @@ type CallLimit = (fn(&UsedCall<'_>) -> bool, &'static str);
 /// Whether a run meets a limit at the node with this index, and the consequence.
 type NodeLimit = (fn(&Plan, &Recording, usize) -> bool, &'static str);
 
-const CALL_LIMITS: [CallLimit; 15] = [
+const CALL_LIMITS: [CallLimit; 14] = [
     (
         |call| call.breaker_ignores(&[Outcome::BulkheadFull, Outcome::TooManyRequests]),
         "the circuit breaker does not count rejections by a bulkhead or a rate limit as failures, whereas resilience4j does unless it ignores their exceptions, so a burst can open a real breaker",
@@ -59,10 +59,6 @@ const CALL_LIMITS: [CallLimit; 15] = [
             ])
         },
         "the circuit breaker counts HTTP 4xx as a success, whereas resilience4j counts every exception by default, so client errors can open a real breaker",
-    ),
-    (
-        |call| call.is_lossy && call.is_multiplexed(),
-        "congestion control is not modelled, so the tail latency of a busy multiplexed connection under packet loss can be many times too low",
     ),
     (
         |call| call.is_lossy && call.largest_message() > TCP_SEGMENT_BYTES,
@@ -399,10 +395,6 @@ impl<'a> UsedCall<'a> {
     fn has_crashed_callee(&self) -> bool {
         self.callee_faults(|effect| matches!(effect, Effect::Crash | Effect::HostDown))
             .any(|fault| fault.from.0 > 0 || fault.turns.is_some())
-    }
-
-    fn is_multiplexed(&self) -> bool {
-        self.settings.gates.iter().flatten().any(|gate| gate.multiplexes())
     }
 }
 
