@@ -106,9 +106,41 @@ fn a_pass_above_the_recorded_load_needs_a_known_capacity() {
         1,
         "failed",
     );
-    // Earlier releases stored no recorded load.
-    model["recorded"] = Value::Null;
+    // Without a recorded rate, the workload's rate is the reference.
+    model["recorded"] = json!({});
     assert_output(&run_on_scenario(&model, "run --set workload.users.rate=60/s"), 1, "3.0 times");
+    // The first importer wrote no `recorded`.
+    model["recorded"] = Value::Null;
+    assert_output(&run_on_scenario(&model, "run"), 0, "passed");
+}
+
+#[test]
+fn an_import_of_manifests_alone_is_recorded() {
+    let model = run_with_stdin(&["model", "-"], b"services:\n  web: { image: shop/web }\n").json();
+    assert!(model["recorded"].is_object(), "{model}");
+}
+
+#[test]
+fn the_guess_of_an_author_counts_as_written() {
+    let mut written = small_scenario();
+    written["calls"] = json!({ "users->app": { "timeout": "7s", "label": "order" } });
+    let mut guessed = written.clone();
+    guessed["provenance"] = json!({ "nodes": "assumed", "calls": "assumed", "workload": "assumed", "objectives": "assumed" });
+    for command in [
+        "run --no-diagnosis --set global.load=2",
+        "run --no-diagnosis --set workload.users.rate=150/s",
+        "lint --seeds 1",
+    ] {
+        let [expected, found] = [&written, &guessed].map(|it| run_on_scenario(it, command));
+        assert_eq!((found.stdout, found.stderr), (expected.stdout, expected.stderr), "{command}");
+    }
+    let report = run_on_scenario(&guessed, "report").stdout;
+    assert!(!report.to_lowercase().contains("import"), "{report}");
+    for product in ["envoy", "istio", "grpc"] {
+        let output = run_on_scenario(&guessed, &format!("export --as {product}"));
+        assert_output(&output, 0, "7s");
+        assert_output(&output, 0, "- timeout: assumed (users->app)");
+    }
 }
 
 #[test]
@@ -160,6 +192,7 @@ fn an_export_has_no_assumed_policy() {
     model["calls"] =
         json!({ "users->app": { "timeout": "7s", "connections": { "size": 9876, "idle": "1s" } } });
     model["provenance"] = json!({ "calls.users->app.connections.size": "assumed" });
+    model["recorded"] = json!({});
     for product in ["envoy", "istio", "grpc"] {
         let output = run_on_scenario(&model, &format!("export --as {product}"));
         assert_output(&output, 0, "assumed connections.size");

@@ -296,6 +296,8 @@ fn findings_of_one_rule_are_grouped_and_assumptions_are_not_findings() {
         .map(|flags| lint_output(&scenario, flags).matches("has no timeout").count());
     assert_eq!(finding_counts, [1, 3, 3]);
     scenario["provenance"] = json!({ "nodes.users": "measured", "nodes.app": "measured" });
+    assert!(lint_output(&scenario, &[]).contains("has no timeout"));
+    scenario["recorded"] = json!({});
     let imported_output = lint_output(&scenario, &[]);
     assert!(
         !imported_output.contains("has no timeout") && imported_output.contains("were not checked"),

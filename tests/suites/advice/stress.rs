@@ -67,6 +67,7 @@ fn the_bottleneck_is_found_just_above_its_capacity() {
 fn assumed_capacity_and_unreached_nodes_are_not_tested() {
     let mut scenario = shop_scenario();
     scenario["provenance"] = json!({ "nodes.db.concurrency": "assumed" });
+    scenario["recorded"] = json!({});
     scenario["nodes"]["idle"] = json!({ "kind": "service" });
     with_report(scenario, |report, _| {
         assert!(findings_of_kind(&report, Weakness::Bottleneck).is_empty());
@@ -192,6 +193,7 @@ fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
         let mut scenario = shop_scenario();
         scenario["duration"] = json!("4s");
         scenario["provenance"] = json!({ "nodes.tips": "measured" });
+        scenario["recorded"] = json!({});
         scenario["workload"]["users"]["mix"] = json!({ "reads": "100%" });
         scenario["nodes"]["web"]["handlers"] =
             json!({ "any": [{ "work": "1ms" }, { "call": "tips", "endpoint": operation }] });

@@ -139,7 +139,8 @@ const ALWAYS_EXPORTED_POLICIES: [&str; 4] = ["balance", "bulkhead", "deadline", 
 
 const NO_POLICIES_NOTE: &str = "This scenario has no policies on its calls (timeouts, retries, limits or circuit breakers), so there is nothing to export.";
 
-/// Exports the policies (timeouts, retries and so on) of all of a scenario's calls in `format`. Policies that the importer guessed are omitted.
+/// Exports the policies (timeouts, retries and so on) of all of a scenario's calls in `format`. Policies that an importer guessed are omitted,
+/// and the author's guesses are marked as assumed.
 ///
 /// # Errors
 /// Returns all validation errors if the scenario is invalid.
@@ -157,10 +158,10 @@ pub fn export_selected(
     format: Format,
     is_selected: &dyn Fn(&str) -> bool,
 ) -> Result<Export, Issues> {
-    let (exportable_document, omission_remarks) = assumed::remove_policies(document, is_selected)?;
+    let (exportable_document, mut remarks) = assumed::remove_policies(document, is_selected)?;
     let mut calls = policies::of_scenario(&*exportable_document.scenario()?);
     calls.retain(|policies| is_selected(&policies.call_name));
-    for policies in calls.iter_mut().filter(|_| exportable_document.has_provenance()) {
+    for policies in calls.iter_mut().filter(|_| assumed::has_assumed_defaults(document)) {
         let is_unknown = |key: &&str| {
             let path = format!("calls.{}.{key}", policies.call_name);
             exportable_document.get(&path).is_none() && exportable_document.is_assumed(&path)
@@ -168,7 +169,8 @@ pub fn export_selected(
         policies.assumed_defaults =
             Some(ALWAYS_EXPORTED_POLICIES.into_iter().filter(is_unknown).collect());
     }
-    Ok(format.product().export(&calls, omission_remarks))
+    remarks.extend(assumed::guess_remarks(&exportable_document, &calls));
+    Ok(format.product().export(&calls, remarks))
 }
 
 /// Exports the policies (timeouts, retries and so on) of one call in `format`.
@@ -218,9 +220,9 @@ impl FromStr for Format {
 
 impl Product {
     /// Exports the policies. Remarks become header comments, or notes if the format has no comments.
-    fn export(&self, calls: &[CallPolicies], omission_remarks: Vec<String>) -> Export {
+    fn export(&self, calls: &[CallPolicies], assumption_remarks: Vec<String>) -> Export {
         let mut remarks = self.file_remarks(calls);
-        remarks.extend(omission_remarks);
+        remarks.extend(assumption_remarks);
         let Export { text, notes } = (self.write)(calls);
         let Some(comment_prefix) = self.comment_prefix else {
             remarks.extend(notes);

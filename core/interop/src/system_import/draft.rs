@@ -13,7 +13,7 @@ pub(super) struct ScenarioDraft {
 
 impl Default for ScenarioDraft {
     fn default() -> Self {
-        let scenario = json!({ "v": 1, "title": "Imported system", "nodes": {}, "workload": {}, "provenance": {} });
+        let scenario = json!({ "v": 1, "title": "Imported system", "nodes": {}, "workload": {}, "provenance": {}, "recorded": {} });
         Self { scenario }
     }
 }

@@ -64,7 +64,7 @@ pub fn raised_sliders(plan: &Plan) -> Vec<(PartSlider, f64)> {
 pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mut Plan) {
     let prices = placeholder_price_caveat(document, scenario);
     let mut assumptions = Assumptions { prices, ..Assumptions::default() };
-    if document.has_provenance() || document.value().get("recorded").is_some() {
+    if document.is_imported() {
         let recorded = document.recorded_section();
         assumptions.fit =
             (recorded.fit == Some(Fit::Failed)).then(|| FAILED_FIT_WARNING.to_owned());

@@ -141,7 +141,7 @@ declare! {
         global: Global = defaults();
         /// The faults to inject.
         faults: Vec<Fault> = Vec::new();
-        /// A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for
+        /// A map from parameter path to the origin of each value: `measured`, `declared` or `assumed`. An entry for
         /// a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`.
         provenance: BTreeMap<String, Provenance> = BTreeMap::new(), @fixed;
         /// The sliders, switches and choices that the page offers for changing this scenario.

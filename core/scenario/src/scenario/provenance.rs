@@ -1,4 +1,6 @@
-//! Where the values of an imported scenario come from.
+//! Where the values of a scenario come from.
+//!
+//! An importer's guess qualifies results, advice and exports. An author's guess counts as written.
 
 use netsplit_base::params::{self, Field, Issue, choices};
 use serde_json::{Map, Value};
@@ -12,7 +14,7 @@ choices! {
         Measured = "measured",
         /// The value was declared in a deployment manifest.
         Declared = "declared",
-        /// The value was assumed, because no imported file specifies it.
+        /// The value is a guess of the author, or of an importer whose files do not specify it.
         Assumed = "assumed",
     }
 }
@@ -58,24 +60,36 @@ impl Document {
         }
     }
 
-    /// True if the value at `path` is a guess: the scenario was imported, and neither the imported files nor the user supplied the value.
-    pub fn is_assumed(&self, path: &str) -> bool {
-        self.provenance(path) == Some(Provenance::Assumed)
+    /// Like [`Self::provenance`], but `None` unless an importer made the scenario.
+    pub fn import_provenance(&self, path: &str) -> Option<Provenance> {
+        self.provenance(path).filter(|_| self.is_imported())
     }
 
-    /// The `(path, value)` of each scalar at or below `path` that is written in the scenario but marked as the importer's guess.
+    /// True if the value at `path` is an importer's guess: neither the imported files nor the user supplied it.
+    pub fn is_assumed(&self, path: &str) -> bool {
+        self.import_provenance(path) == Some(Provenance::Assumed)
+    }
+
+    /// The [guesses](Self::guesses) at or below `path`, if an importer made the scenario.
     pub fn assumed_values(&self, path: &str) -> Vec<(String, &Value)> {
+        if self.is_imported() { self.guesses(path) } else { Vec::new() }
+    }
+
+    /// The `(path, value)` of each scalar at or below `path` that is written in the scenario and marked as assumed, by an author or an importer.
+    pub fn guesses(&self, path: &str) -> Vec<(String, &Value)> {
         let keys: Vec<_> = match self.get(path) {
             Some(Value::Object(map)) if !map.is_empty() => map.keys().cloned().collect(),
             Some(Value::Array(items)) => (0..items.len()).map(|index| index.to_string()).collect(),
-            Some(value) if self.is_assumed(path) => return vec![(path.to_owned(), value)],
+            Some(value) if self.provenance(path) == Some(Provenance::Assumed) => {
+                return vec![(path.to_owned(), value)];
+            }
             _ => return Vec::new(),
         };
-        let mut assumed_values = Vec::new();
+        let mut guesses = Vec::new();
         for key in keys {
-            assumed_values.append(&mut self.assumed_values(&format!("{path}.{key}")));
+            guesses.append(&mut self.guesses(&format!("{path}.{key}")));
         }
-        assumed_values
+        guesses
     }
 
     /// Marks `path` as declared by the user, even if its value is the same as in `before`.
@@ -94,7 +108,7 @@ impl Document {
             entries.insert(declared_path.to_owned(), Provenance::Declared.write());
         }
         // Without `recorded.rate`, the workload is the only record of the imported load.
-        if section == "workload" && self.get("recorded.rate").is_none() {
+        if section == "workload" && self.is_imported() && self.get("recorded.rate").is_none() {
             self.set("recorded", before.recorded_section().write())?;
         }
         self.set(PROVENANCE_KEY, entries.into())

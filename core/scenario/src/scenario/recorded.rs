@@ -14,7 +14,7 @@ const RECORDED_KEY: &str = "recorded";
 declare! {
     /// The top-level key that `netsplit model` adds.
     pub(super) struct Import {
-        /// The conditions under which an imported system was recorded. Well above the recorded load, an SLO that passes on
+        /// The conditions under which an imported system was recorded. This key marks a scenario as imported. Well above the recorded load, an SLO that passes on
         /// assumed capacity is inconclusive.
         recorded: Option<Recorded> = None, @fixed;
     }
@@ -57,6 +57,11 @@ pub(super) fn describe(schema: &mut Value) {
 }
 
 impl Document {
+    /// True if an importer made the scenario. Every importer writes `recorded`.
+    pub fn is_imported(&self) -> bool {
+        self.value()[RECORDED_KEY].is_object()
+    }
+
     /// The SLOs that the importer chose, as they are written in the scenario.
     pub fn assumed_slos(&self) -> Vec<String> {
         let slos = self.value()["objectives"].as_array().into_iter().flatten();

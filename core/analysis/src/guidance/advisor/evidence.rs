@@ -17,7 +17,8 @@ pub(super) fn has_evidence_for(system: &System<'_>, advice: &Advice) -> bool {
         "endless-queue" => "queue",
         // Traces show that a call is retried, but not by which policy.
         "retry-waves" | "retry-unlimited" | "retry-twice" => {
-            let source = system.document.provenance(&format!("{}.retry.attempts", advice.path));
+            let source =
+                system.document.import_provenance(&format!("{}.retry.attempts", advice.path));
             return source.is_none_or(|source| source == Provenance::Declared);
         }
         "writes-lost" | "stale-reads" | "money-eventual" => {

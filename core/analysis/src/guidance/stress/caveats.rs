@@ -86,7 +86,7 @@ fn has_miss_path(baseline: &Sample, cache: u16) -> bool {
 
 fn node_provenance(baseline: &Sample, node: u16) -> Option<Provenance> {
     let name = &baseline.plan.shape.topology.nodes[usize::from(node)].name;
-    baseline.document.provenance(&format!("nodes.{name}"))
+    baseline.document.import_provenance(&format!("nodes.{name}"))
 }
 
 /// True if the target's handlers were assumed during import, rather than measured.

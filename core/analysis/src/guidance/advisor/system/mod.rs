@@ -277,7 +277,7 @@ impl<'a> System<'a> {
             ["handlers", "transactions"].iter().any(|key| {
                 let path = format!("nodes.{}.{key}", self.node(downstream.to).name);
                 let operations = self.document.get(&path).and_then(Value::as_object);
-                self.document.provenance(&path) == Some(Provenance::Measured)
+                self.document.import_provenance(&path) == Some(Provenance::Measured)
                     && operations.is_some_and(|operations| {
                         !operations.keys().all(|name| suggests_read_only(name))
                     })
