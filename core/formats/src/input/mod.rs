@@ -15,4 +15,4 @@ pub use error::{Choice, InputError, ambiguous};
 pub use open::{Opened, open};
 pub use scenario::{scenario, scenario_json};
 pub use source::{locate_paths, print_source, update_source};
-pub(crate) use source::{print_line, print_map};
+pub(crate) use source::{parse_raw, print_line, print_map};

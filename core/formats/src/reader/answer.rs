@@ -1,4 +1,4 @@
-//! Chooses the scenario in a text that is more than a scenario, and lists the parts that it leaves out.
+//! Chooses the scenario in a text that is more than a scenario, merges its [`fragments`], and lists the parts that it leaves out.
 
 use std::ops::Range;
 
@@ -7,11 +7,12 @@ use netsplit_base::params::{join_names, shorten};
 use super::fences::{CodeBlock, code_blocks};
 use super::foreign::{Foreign, identify};
 use super::lines::{
-    first_line, has_key, is_meant_as_scenario, is_scenario_line, key_of, starts_as_scenario,
+    first_line, has_key, is_meant_as_scenario, is_scenario_line, is_slo_item, key_of,
+    starts_as_scenario, starts_test,
 };
 use super::{
-    Content, Excerpt, PROMPT_LAST_HEADING, PROMPT_OPENING, Reading, Unreadable, blocks, links,
-    prose, typography,
+    Content, Excerpt, PROMPT_LAST_HEADING, PROMPT_OPENING, Reading, Unreadable, blocks, fragments,
+    links, prose,
 };
 
 /// The languages of the code blocks that may hold a part of a scenario.
@@ -51,10 +52,25 @@ pub(super) fn read(text: &str) -> Result<Reading, Unreadable> {
     let mut left_out = Vec::from_iter(other_scenarios(chosen, &parts));
     let taken =
         parts.iter().map(|part| part.lines_before..part.lines_before + part.text.lines().count());
-    left_out.extend(fragments(&parts, Some(chosen), &outside_of(&outside, taken)));
-    let content =
-        blocks::classify(typography::repaired(chosen.clone()), is_netsplit(chosen), &mut left_out);
+    let prose = outside_of(&outside, taken);
+    let start = start_of_last_answer(chosen, &parts);
+    let (mut unmerged, mut superseded): (Vec<_>, Vec<_>) = parts
+        .iter()
+        .filter(|part| *part != chosen && !is_rival(part, chosen))
+        .partition(|part| part.lines_before >= start);
+    let merged =
+        fragments::merge(chosen, &mut unmerged, &outside_of(&prose, std::iter::once(0..start)))?;
+    superseded.append(&mut unmerged);
+    left_out.extend(fragment_note(&superseded, Some(chosen), &prose));
+    let content = blocks::classify(merged, is_netsplit(chosen), &mut left_out);
     Ok(Reading { content, left_out })
+}
+
+/// The index of the first line that may belong to the chosen scenario. What lies between an earlier scenario and it belongs to that one.
+fn start_of_last_answer(chosen: &Excerpt, parts: &[Excerpt]) -> usize {
+    let is_earlier =
+        |part: &Excerpt| part.lines_before < chosen.lines_before && is_rival(part, chosen);
+    if parts.iter().any(is_earlier) { chosen.lines_before } else { 0 }
 }
 
 /// If the text has our own prompt, the text with blank lines in place of it.
@@ -91,8 +107,8 @@ fn is_data(block: &CodeBlock) -> bool {
     let is_entry = entry.starts_with('{')
         || key_of(entry).is_some()
         || entry.contains("->") && entry.contains(':');
-    let is_slo = first_line(text).starts_with("- ") && entry.contains(['<', '>']);
-    let has_settings = DATA_LANGUAGES.contains(&&*block.language) && (is_entry || is_slo);
+    let is_test = is_slo_item(first_line(text)) || text.lines().any(starts_test);
+    let has_settings = DATA_LANGUAGES.contains(&&*block.language) && (is_entry || is_test);
     // An answer may quote the Compose file or manifest that it was drawn from.
     let is_system_file = || {
         matches!(identify(text), Some(Foreign::System(_))) && !is_scenario_line(first_line(text))
@@ -125,8 +141,9 @@ fn unfenced_parts(text: &str) -> Vec<Excerpt> {
 
 /// Says which scenario was chosen. It is the last complete one, because a conversation ends with the corrected scenario.
 fn other_scenarios(chosen: &Excerpt, parts: &[Excerpt]) -> Option<String> {
-    let is_rival = |part: &&Excerpt| is_whole(part) && part.text.trim() != chosen.text.trim();
-    let others: Vec<_> = parts.iter().filter(is_rival).map(Excerpt::place).collect();
+    let differs =
+        |part: &&Excerpt| is_rival(part, chosen) && part.text.trim() != chosen.text.trim();
+    let others: Vec<_> = parts.iter().filter(differs).map(Excerpt::place).collect();
     (!others.is_empty()).then(|| {
         format!(
             "The text has {} scenario blocks. Netsplit opened the last complete one, at {}, and left out {}. To run another, give it alone.",
@@ -137,17 +154,18 @@ fn other_scenarios(chosen: &Excerpt, parts: &[Excerpt]) -> Option<String> {
     })
 }
 
-fn is_whole(part: &Excerpt) -> bool {
-    is_candidate(part) && (has_key(&part.text, "workload") || blocks::names_source(&part.text))
+/// True for a whole scenario. Beside a scenario with a version, a part without one is a fragment, even if it adds a workload.
+fn is_rival(part: &Excerpt, chosen: &Excerpt) -> bool {
+    let is_complete = has_key(&part.text, "workload")
+        && (has_key(&part.text, "v") || !has_key(&chosen.text, "v"));
+    is_candidate(part) && (is_complete || blocks::names_source(&part.text))
 }
 
 /// Names the parts of a scenario that lie outside the chosen one: in other blocks, or in the `prose`.
-fn fragments(parts: &[Excerpt], chosen: Option<&Excerpt>, prose: &str) -> Option<String> {
-    let is_fragment = |part: &&Excerpt| Some(*part) != chosen && !is_whole(part);
+fn fragment_note(parts: &[&Excerpt], chosen: Option<&Excerpt>, prose: &str) -> Option<String> {
     let describe = |place: String, line: &str| format!("{place} (\"{}\")", shorten(line.trim()));
     let blocks = parts
         .iter()
-        .filter(is_fragment)
         .map(|part| describe(format!("the block at {}", part.place()), first_line(&part.text)));
     let stray = (1..).zip(prose.lines()).find(|(_, line)| is_scenario_line(line));
     let stray = stray.map(|(number, line)| describe(format!("the block at line {number}"), line));
@@ -167,12 +185,16 @@ fn fragments(parts: &[Excerpt], chosen: Option<&Excerpt>, prose: &str) -> Option
 fn without_scenario(text: &str, parts: &[Excerpt]) -> Result<Reading, Unreadable> {
     let mut links = links::links_in(text);
     if let Some(link) = links.pop() {
+        fragments::check_beside_link(parts, text)?;
         let several = (!links.is_empty()).then(|| {
             format!("The text has {} Netsplit links. Netsplit opened the last one, and left out the rest.", links.len() + 1)
         });
         let left_out = several
             .into_iter()
-            .chain(fragments(parts, None, text).filter(|_| text.trim().contains('\n')))
+            .chain(
+                fragment_note(&Vec::from_iter(parts), None, text)
+                    .filter(|_| text.trim().contains('\n')),
+            )
             .collect();
         return Ok(Reading { content: Content::Link(link), left_out });
     }

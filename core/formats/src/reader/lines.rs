@@ -78,3 +78,19 @@ pub(super) fn is_scenario_line(line: &str) -> bool {
     key_of(line).is_some_and(|key| key == "fault" || SECTION_KEYS.contains(&key) && is_structured)
         || key.contains("->") && value.starts_with('{')
 }
+
+/// True for a list item that bounds a metric, such as `- p99 <= 1s`.
+pub(super) fn is_slo_item(line: &str) -> bool {
+    line.starts_with("- ") && line.replace("->", "").contains(['<', '>'])
+}
+
+/// True for a line that starts a fault, or a list of faults or SLOs. A sentence about one does not.
+pub(super) fn starts_test(line: &str) -> bool {
+    let has_braces = line.contains('{');
+    let is_list = |value: &str| matches!(value.trim().chars().next(), None | Some('[' | '{' | '#'));
+    let is_kind = |value: &str| {
+        has_braces || value.split('#').next().unwrap_or_default().split_whitespace().count() == 1
+    };
+    ["faults", "slos", "objectives"].iter().any(|key| values_of(line, key).any(is_list))
+        || values_of(line, "fault").any(is_kind)
+}

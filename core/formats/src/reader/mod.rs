@@ -5,6 +5,7 @@
 //! | module | finds |
 //! |---|---|
 //! | `answer` | the scenario among code blocks (`fences`) or between sentences (`prose`), by the shape of its `lines` |
+//! | `fragments` | the settings that other blocks add to that scenario |
 //! | `typography` | the quotes and spaces of chats and word processors |
 //! | `links` | the links in Markdown, HTML and plain text |
 //! | `foreign` | the formats that belong elsewhere |
@@ -13,6 +14,7 @@ mod answer;
 pub mod blocks;
 mod fences;
 pub mod foreign;
+mod fragments;
 mod lines;
 mod links;
 mod prose;
@@ -56,7 +58,7 @@ pub enum Content {
     Link(String),
 }
 
-/// Consecutive lines of an input.
+/// Consecutive lines of an input, or a scenario with the settings that other lines add to it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Excerpt {
     /// Their text.
@@ -134,7 +136,7 @@ fn is_valid_scenario(text: &str) -> bool {
 /// Reads a scenario, an assistant's answer, a link, a Markdown block, a picture or a saved page.
 ///
 /// # Errors
-/// If the input is none of these, was cut off, or is too large.
+/// If the input is none of these, was cut off, is too large, or has a fault or an SLO that cannot be merged into its scenario.
 pub fn read_input(bytes: &[u8]) -> Result<Reading, Unreadable> {
     check_size(&bytes[..bytes.len().min(HEAD_BYTES)], bytes.len())?;
     let whole = |content| Ok(Reading { content, left_out: Vec::new() });

@@ -79,18 +79,63 @@ fn every_part_that_is_left_out_is_named() {
             "at lines 9 to 15, and left out lines 1 to 7",
         ),
         (
-            format!("```\n{YAML}```\n```yaml\nfaults: []\n```"),
-            "left out the block at line 11 (\"faults: []\")",
+            format!("```\n{YAML}```\n```yaml\nnodes: {{ a: {{ kind: store }} }}\n```"),
+            "left out the block at line 11 (\"nodes: { a: { kind: store } }\")",
         ),
-        (format!("```\n{YAML}```\n```yaml\nnodes: {{}}\n```"), "line 11"),
         (format!("```\n{YAML}```\n```\n  a->b: {{ timeout: 1s }}\n```"), "line 11"),
-        (format!("```\n{YAML}```\n```\n- p99 <= 1s\n```"), "line 11"),
-        (format!("```\n{YAML}```\nAdd:\n\n    faults:\n      - fault: crash"), "line 12"),
-        (format!("{YAML}Then add this to it:\nfaults: []\n"), "line 9"),
-        (format!("{YAML}Then add this to it:\n  - {{ fault: crash }}\n"), "line 9"),
+        (format!("```\n{YAML}```\n```yaml\nserver: {{ port: 80 }}\n```"), "line 11"),
+        (format!("```\n{YAML}```\nAdd:\n\n    calls:\n      a->b: {{}}"), "line 12"),
+        (format!("```\n{earlier}```\n```\nfaults: []\n```\n```\n{YAML}```"), "line 11"),
     ] {
         let (scenario, left_out) = read(&text);
         assert!(scenario == YAML && left_out.contains(expected), "{text}: {scenario} {left_out}");
+    }
+}
+
+const FAULTS: &str = "faults:\n  - { fault: crash, target: b, at: 1s }\n";
+
+fn fenced(blocks: &[&str]) -> String {
+    blocks.iter().flat_map(|block| ["Also:\n```yaml\n", block, "```\n"]).collect()
+}
+
+#[test]
+fn a_block_that_only_adds_keys_is_merged() {
+    let value = |text: &str| crate::input::parse_raw(text).unwrap();
+    let with_faults = format!("{RUNNABLE}{FAULTS}");
+    let expected = value(&with_faults);
+    let json = format!("{}\n", value(RUNNABLE));
+    let one_node = RUNNABLE.replace("  b: { kind: store }\n", "");
+    for answer in [
+        fenced(&[RUNNABLE, FAULTS]),
+        fenced(&[FAULTS, RUNNABLE]),
+        fenced(&[&json, FAULTS]),
+        fenced(&[&one_node, "nodes:\n  b: { kind: store }\n", FAULTS]),
+        fenced(&[&with_faults, "- { fault: crash, target: b, at: 1s }\n"]),
+        format!("{RUNNABLE}Then add this to it:\n{FAULTS}"),
+    ] {
+        let (scenario, left_out) = read(&answer);
+        assert_eq!((&value(&scenario), &*left_out), (&expected, ""), "{answer}");
+    }
+    let mistake = fenced(&[RUNNABLE, &FAULTS.replace("1s", "soon")]);
+    let issues = crate::input::scenario(&mistake).unwrap_err().to_string();
+    assert!(issues.contains("(line 13,"), "{issues}");
+}
+
+#[test]
+fn a_fault_or_slo_that_cannot_be_merged_is_refused() {
+    let other_faults = format!("{RUNNABLE}{}", FAULTS.replace("1s", "2s"));
+    let more_load = format!("workload: {{ a: {{ rate: 9/s }} }}\n{FAULTS}");
+    for (answer, cause) in [
+        (fenced(&[&other_faults, FAULTS]), "changes `faults`"),
+        (fenced(&[RUNNABLE, &more_load]), "changes `workload.a.rate`"),
+        (fenced(&[YAML, "objectives: [p99 <= 1s]\n"]), "does not fit"),
+        (fenced(&[RUNNABLE, "- { fault: crash }\n"]), "no map of top-level keys"),
+        (fenced(&[RUNNABLE, "- p99 <= 1s\n"]), "no map of top-level keys"),
+        (fenced(&[RUNNABLE]) + "\n    faults:\n      - fault: crash", "has no code fence"),
+        (fenced(&["lab: start\n", FAULTS]), "into a lab"),
+        (format!("See ?lab=start\n{}", fenced(&[FAULTS])), "into a link"),
+    ] {
+        assert!(problem(&answer).contains(cause), "{answer}: {}", problem(&answer));
     }
 }
 

@@ -67,7 +67,7 @@ pub(crate) fn print_line(key: &str, value: &Value) -> String {
 }
 
 /// Parses `text` without normalizing its keys.
-fn parse_raw(text: &str) -> Result<Value, InputError> {
+pub(crate) fn parse_raw(text: &str) -> Result<Value, InputError> {
     let json = strict_json(&scenario_json(text)?);
     read_json(json.as_bytes()).map_err(|issues| issues.to_string().into())
 }
