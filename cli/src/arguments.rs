@@ -20,11 +20,13 @@ use std::process::ExitCode;
 
 use clap::error::ErrorKind;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
+use netsplit_analysis::experiment::space::Axis;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_formats::run_export;
 use netsplit_interop::config_export::Format;
 use netsplit_interop::products;
 use netsplit_labs::link::Link;
+use netsplit_scenario::editing::typed_slos;
 
 use crate::{EXIT_INVALID, embedded, output, source};
 pub(crate) use check::Check;
@@ -274,7 +276,7 @@ In a block, each `expect` must hold on every seed. Results and errors start with
 
 Exit codes: 0 if all claims passed, 1 if a claim failed or is inconclusive, 2 if the input is invalid.")]
 pub(crate) struct Claims {
-    /// A lab, a file, a link or - for standard input; or documents (.md, .markdown, .mdx, .qmd, .html). Defaults to all labs.
+    /// A lab, a file, a link or - for standard input; or Markdown and HTML documents, whatever their names. Defaults to all labs.
     #[arg(value_name = "LAB")]
     pub(crate) sources: Vec<String>,
     /// Tests seeds 1 to N. Defaults to each claim's own seed count. A block starts at its own `seed`, and defaults to 5 seeds.
@@ -398,6 +400,20 @@ impl Selection {
         products::apply_settings(&mut link.document, &self.set)?;
         link.seed = self.seed.unwrap_or(link.seed);
         embedded::with_streams(|streams| streams.captured_output.selected = Some(link.clone()));
+        Ok(link)
+    }
+
+    /// Like [`Self::load`], and checks the SLOs among the values of `--over`.
+    ///
+    /// # Errors
+    /// Those of [`Self::load`], and an SLO with an ambiguous bound.
+    pub(crate) fn load_to_vary(&self, axes: &[Axis]) -> Result<Link, Issues> {
+        let link = self.load()?;
+        for Axis { name, values, .. } in axes {
+            for value in values {
+                typed_slos::check_setting(&link.document, name, value)?;
+            }
+        }
         Ok(link)
     }
 }

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use netsplit_analysis::experiment::search::MAX_FAULTS;
+use netsplit_scenario::editing::typed_slos;
 
 use super::{Selection, parse_seed_count};
 
@@ -32,7 +33,7 @@ pub(crate) struct Search {
     #[command(flatten)]
     pub(crate) selection: Selection,
     /// The SLO ("p99 <= 250ms") or verdict ("linearizable") to break. Defaults to every check that the unchanged scenario passes.
-    #[arg(long = "for", value_name = "OBJECTIVE|VERDICT")]
+    #[arg(long = "for", value_name = "OBJECTIVE|VERDICT", value_parser = parse_check)]
     pub(crate) want: Option<String>,
     /// Maximum number of runs, each with its own seed.
     #[arg(long, value_name = "N", value_parser = parse_seed_count, default_value = "1000", allow_negative_numbers = true)]
@@ -70,7 +71,7 @@ pub(crate) struct Inevitable {
     #[command(flatten)]
     pub(crate) selection: Selection,
     /// The failed SLO or verdict, or a failed or slow request. Defaults to the first failed check.
-    #[arg(long = "for", value_name = "OBJECTIVE|VERDICT")]
+    #[arg(long = "for", value_name = "OBJECTIVE|VERDICT", value_parser = parse_check)]
     pub(crate) want: Option<String>,
     /// Maximum number of branch points to test.
     #[arg(long, value_name = "N", value_parser = moments, default_value = "12", allow_negative_numbers = true)]
@@ -124,4 +125,8 @@ mod tests {
             );
         }
     }
+}
+
+fn parse_check(text: &str) -> Result<String, String> {
+    typed_slos::check_slo(text).map(|()| text.to_owned())
 }

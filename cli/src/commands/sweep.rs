@@ -73,7 +73,7 @@ impl<'a> SweepRun<'a> {
 /// # Errors
 /// If the scenario is invalid for any value, or a requested metric is not measured.
 pub(super) fn sweep(sweep: &Sweep) -> Result<CheckOutcome, Issues> {
-    let link = sweep.selection.load()?;
+    let link = sweep.selection.load_to_vary(&sweep.over)?;
     let space = Space::new(sweep.over.clone())?;
     space.check_distinct(&link.document)?;
     let batch = sweep.batch.clone().unwrap_or(0..u32::MAX);

@@ -235,3 +235,30 @@ fn errors_cannot_inject_terminal_escapes() {
     assert_refused(&output, "no lab or file with this name exists");
     assert!(!output.stderr.contains('\x1b'));
 }
+
+#[test]
+fn a_typed_slo_needs_its_unit_and_a_stored_one_opens() {
+    let mut scenario = small_scenario();
+    scenario["objectives"] = json!(["p99 < 200", "availability >= 99%"]);
+    let run = |command: &str| {
+        let mut arguments: Vec<_> = command.split(' ').collect();
+        arguments.insert(1, "-");
+        run_with_stdin(&arguments, scenario.to_string().as_bytes())
+    };
+    for command in [
+        "run --set slos=[p99<200]",
+        "run --set objectives.1.want=p99<200",
+        "lint --set slos.1.want=p99<200",
+        "compare --with slos=[p99<200]",
+        "sweep --over slos.1.want=p99<1s,p99<200",
+        "optimize --over slos.1.want=p99<1s,p99<200",
+        "search --for p99<200",
+        "inevitable --for p99<200",
+    ] {
+        let output = run(command);
+        let is_explained = output.stderr.contains("write `p99<200ms` or `p99<200s`");
+        assert!(output.exit_code == 2 && is_explained, "{command}: {}", output.stderr);
+    }
+    assert_eq!(run("link --set slos.1.want=p99<200ms").exit_code, 0);
+    assert_eq!(netsplit(&["link", "?lab=start&objectives=[\"p99<200\"]"]).stderr, "");
+}

@@ -3,7 +3,7 @@
 
 use netsplit_base::params::{Field, Issue, Issues, Path, declare};
 use netsplit_formats::input::yaml;
-use netsplit_scenario::editing::{apply, change};
+use netsplit_scenario::editing::{apply, change, typed_slos};
 use netsplit_scenario::scenario::built_in::inherit_lab;
 use netsplit_scenario::scenario::{Call, Document, canonical_path, read_json};
 use serde_json::{Map, Value};
@@ -65,7 +65,7 @@ pub fn node_defaults() -> Vec<NodeDefault> {
 /// A value may be written in YAML.
 ///
 /// # Errors
-/// Those of [`change`], and syntax errors in a value.
+/// Those of [`change`], syntax errors in a value, and an SLO with an ambiguous bound.
 pub fn apply_settings(
     document: &mut Document,
     settings: &[(String, String)],
@@ -77,6 +77,9 @@ pub fn apply_settings(
     }
     let original = document.clone();
     change(document, &expanded)?;
+    for (name, text) in &expanded {
+        typed_slos::check_setting(document, name, text)?;
+    }
     inherit_lab(&original, document);
     Ok(())
 }

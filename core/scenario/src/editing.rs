@@ -1,6 +1,7 @@
 //! Applies settings, as `--set` and the sliders do.
 
 pub mod parts;
+pub mod typed_slos;
 
 use std::collections::BTreeMap;
 

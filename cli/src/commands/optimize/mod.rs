@@ -34,7 +34,7 @@ const SVG_SIZE: (f64, f64) = (720.0, 360.0);
 /// If the scenario, the search space or an option is invalid.
 pub(super) fn optimize(arguments: &Optimize) -> Result<CheckOutcome, Issues> {
     files::check_outputs(&arguments.selection.source, &[("--svg", arguments.svg.as_deref())])?;
-    let link = arguments.selection.load()?;
+    let link = arguments.selection.load_to_vary(&arguments.over)?;
     let space = Space::for_optimizer(arguments.over.clone())?;
     let optimizer = Optimizer::new(&link.document, space, arguments.options(link.seed))?;
     let progress = Progress::bar("optimizing", optimizer.expected_runs() as usize, "runs");

@@ -51,7 +51,7 @@ pub use settings::{
     Load, MixSettings, NodeSettings, Settings, StartupSettings, TypeSettings, WorkloadSettings,
 };
 pub use shape::{Capabilities, Distance, ProcessPlan, RoutePlan, Shape};
-pub use slo::{Catalogue, Comparison, Slo, check_type};
+pub use slo::{Catalogue, Comparison, Slo, check_type, max_ratio};
 pub use source::Source;
 
 use netsplit_base::time::{Instant, Span};

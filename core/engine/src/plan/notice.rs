@@ -7,7 +7,7 @@ use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use serde::Serialize;
 
-use super::{Catalogue, Comparison, Slo};
+use super::{Catalogue, Comparison, Slo, max_ratio};
 
 /// A warning about a valid scenario, such as a setting that has no effect.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -82,7 +82,7 @@ impl Notice {
             return None;
         };
         let unit = catalogue.unit_of(id)?;
-        let (low, high) = metric_range(unit, duration);
+        let (low, high) = metric_range(id, unit, duration);
         let (verb, side, limit) = match comparison {
             Comparison::AtLeast if *bound > high => ("fails", "above", high),
             Comparison::AtLeast if *bound <= low => ("passes", "below", low),
@@ -98,10 +98,10 @@ impl Notice {
     }
 }
 
-/// The minimum and maximum value that a metric with this unit can have in a run.
-fn metric_range(unit: Unit, duration: Span) -> (f64, f64) {
+/// The minimum and maximum value that a metric can have in a run.
+fn metric_range(id: &str, unit: Unit, duration: Span) -> (f64, f64) {
     match unit {
-        Unit::Share => (0.0, 1.0),
+        Unit::Share => (0.0, max_ratio(id)),
         Unit::Seconds => (0.0, duration.as_secs()),
         Unit::PerSecond | Unit::Count | Unit::Times | Unit::Dollars => (0.0, f64::INFINITY),
     }

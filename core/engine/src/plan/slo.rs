@@ -139,6 +139,11 @@ impl Slo {
     }
 }
 
+/// The largest value of the percentage metric `id`, as a ratio. Only an error budget can be overspent.
+pub fn max_ratio(id: &str) -> f64 {
+    if split_metric_id(id).0 == "error_budget" { f64::INFINITY } else { 1.0 }
+}
+
 /// Parses a comparison operator into `(comparison, is_strict)`. Equality is accepted only for a bound of 0 or 100%.
 fn parse_comparison(operator: &str, bound: f64, unit: Unit) -> Option<(Comparison, bool)> {
     match (operator, bound) {

@@ -1,7 +1,7 @@
 //! Applies the page's settings to a document without adding unrelated default values.
 
-use netsplit_base::params::Issues;
-use netsplit_scenario::editing::apply;
+use netsplit_base::params::{Issue, Issues};
+use netsplit_scenario::editing::{apply, typed_slos};
 use netsplit_scenario::scenario::{Document, Scenario};
 use serde_json::Value;
 
@@ -28,6 +28,7 @@ pub(super) fn apply_setting(document: &mut Document, name: &str, text: &str) -> 
 fn set_slo(document: &mut Document, index: &str, text: &str) -> Result<(), Issues> {
     let mut slos = document.value()["objectives"].as_array().cloned().unwrap_or_default();
     let text = text.trim();
+    typed_slos::check_slo(text).map_err(Issue::whole)?;
     match index.parse::<usize>() {
         Ok(index) if text.is_empty() && index < slos.len() => drop(slos.remove(index)),
         Err(_) if index == "new" => slos.push(text.into()),
@@ -95,4 +96,23 @@ fn remove_if_redundant(document: &mut Document, paths: &[String]) -> bool {
         *document = candidate;
     }
     is_redundant
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_labs::link::Link;
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_the_typed_slo_needs_its_unit() {
+        let mut document = Link::open("lab=start", "").document;
+        document.set("objectives", json!(["p50 < 200"])).unwrap();
+        for name in ["objectives.0.want", "objectives.new.want"] {
+            let issues = apply_setting(&mut document, name, "p99 < 200").unwrap_err();
+            assert!(issues.to_string().contains("`p99 < 200ms`"), "{issues}");
+        }
+        apply_setting(&mut document, "objectives.new.want", "p99 < 200ms").unwrap();
+    }
 }
