@@ -47,8 +47,34 @@ pub(crate) fn open(source: &str) -> Result<Link, Issues> {
 /// # Errors
 /// Those of [`open`].
 pub(crate) fn open_with_text(source: &str) -> Result<(Link, Option<SourceText>), Issues> {
-    let (mut link, text) = if source == "-" || is_file(source) {
-        open_contents(source)?
+    open_loaded(source, read_contents(source)?.as_deref())
+}
+
+/// Reads a file or standard input; `None` if the argument is a lab or a link.
+///
+/// # Errors
+/// If it cannot be read.
+pub(crate) fn read_contents(source: &str) -> Result<Option<Vec<u8>>, Issues> {
+    let bytes = (source == "-" || is_file(source)).then(|| read_scenario_bytes(source));
+    let describe = if markdown::is_markdown(source) { file_error } else { scenario_error };
+    bytes.transpose().map_err(|error| source_error(display_name(source), &describe(error)))
+}
+
+/// True if an input is too long for a text file.
+pub(crate) fn is_too_long(bytes: &[u8]) -> bool {
+    bytes.len() > MAX_INPUT_BYTES
+}
+
+/// Like [`open_with_text`], given the result of [`read_contents`].
+///
+/// # Errors
+/// Those of [`open`].
+pub(crate) fn open_loaded(
+    source: &str,
+    contents: Option<&[u8]>,
+) -> Result<(Link, Option<SourceText>), Issues> {
+    let (mut link, text) = if let Some(bytes) = contents {
+        open_contents(source, bytes)?
     } else if presets::find(source).is_some() {
         (Link::open(&format!("lab={source}"), ""), None)
     } else {
@@ -66,18 +92,16 @@ fn follow(address: &str) -> Result<Link, Issues> {
 }
 
 /// Opens a file or standard input, and prints what the reader has left out. A link, a block and a picture have no text.
-fn open_contents(source: &str) -> Result<(Link, Option<SourceText>), Issues> {
+fn open_contents(source: &str, bytes: &[u8]) -> Result<(Link, Option<SourceText>), Issues> {
     let name = display_name(source);
-    let refusal = |problem: String| source_error(name, &problem);
-    let bytes = read_scenario_bytes(source).map_err(scenario_error).map_err(refusal)?;
-    let reading = read_input(&bytes).map_err(|error| refusal(error.problem))?;
+    let reading = read_input(bytes).map_err(|error| source_error(name, &error.problem))?;
     for note in &reading.left_out {
         output::print_note(&format!("{name}: {note}"));
     }
     let link = match reading.content {
         Content::Scenario(code) => {
             let link = parse_scenario(name, &code.in_place())?;
-            return Ok((link, Some(SourceText::new(&bytes, &code.text))));
+            return Ok((link, Some(SourceText::new(bytes, &code.text))));
         }
         Content::Link(address) => follow(&address),
         Content::Block(code) => open_block(source, &code.in_place()),
@@ -125,15 +149,16 @@ pub(crate) fn is_file(source: &str) -> bool {
 /// # Errors
 /// If the scenario cannot be read.
 pub(crate) fn open_or_all_labs(text: Option<&str>) -> Result<Vec<(String, Link)>, Issues> {
-    let open_named = |text: &str| {
-        let link = open(text)?;
-        let name = link.lab.clone().unwrap_or_else(|| text.to_owned());
-        Ok((name, link))
-    };
+    let open_named = |text: &str| open(text).map(|link| with_name(text, link));
     match text {
         Some(text) => Ok(vec![open_named(text)?]),
         None => presets::all().iter().map(|preset| open_named(preset.id)).collect(),
     }
+}
+
+/// A scenario with the name of its lab, or else the argument that named it.
+pub(crate) fn with_name(source: &str, link: Link) -> (String, Link) {
+    (link.lab.clone().unwrap_or_else(|| source.to_owned()), link)
 }
 
 /// Opens a file or standard input as a stream of any size.

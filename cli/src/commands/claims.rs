@@ -2,22 +2,24 @@
 
 mod caveats;
 mod documents;
+mod inputs;
 
 use netsplit_analysis::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results, run_claims};
 use netsplit_base::caveat::Caveat;
-use netsplit_base::params::{Issue, Issues};
+use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
+use netsplit_labs::link::Link;
 use netsplit_scenario::scenario::Document;
 use netsplit_session::session::checks::outcome_word;
 use rayon::prelude::*;
 use serde::Serialize;
 
 use crate::arguments::Claims;
-use crate::markdown::is_markdown;
+use crate::output;
 use crate::progress::Progress;
-use crate::{output, source};
 use caveats::format_notices;
+use inputs::Inputs;
 
 /// The result of one claim, as it is printed.
 #[derive(Serialize)]
@@ -39,20 +41,13 @@ struct ClaimReport {
 /// # Errors
 /// If a lab, or a setting or objective of a claim, cannot be read.
 pub(super) fn check_claims(claims: &Claims) -> Result<bool, Issues> {
-    let is_document = |name: &str| source::is_file(name) && is_markdown(name);
-    let scenario = claims.sources.iter().find(|name| !is_document(name));
-    match (scenario, claims.sources.len()) {
-        (None, 1..) => documents::check_documents(claims),
-        (Some(name), 2..) => Err(Issue::whole(format!(
-            "expected one scenario or only Markdown files, found {name} among several arguments"
-        ))
-        .into()),
-        _ => check_labs(scenario.map(String::as_str), claims),
+    match inputs::load(&claims.sources)? {
+        Inputs::Documents(texts) => documents::check_documents(&texts, claims),
+        Inputs::Labs(labs) => check_labs(labs, claims),
     }
 }
 
-fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
-    let labs = source::open_or_all_labs(scenario)?;
+fn check_labs(labs: Vec<(String, Link)>, claims: &Claims) -> Result<bool, Issues> {
     let mut reports: Vec<ClaimReport> = Vec::new();
     for (lab, link) in labs {
         let results = test_claims(&lab, &link.document, claims.seeds)?;

@@ -8,8 +8,36 @@ use netsplit_formats::block::{Block, BlockError, Resolved, Source};
 use netsplit_labs::presets;
 use netsplit_session::message_fault::opening::retimed_block;
 
-use super::{Content, find_embeds, unchecked};
+use super::{Content, Embed, find_embeds, unchecked};
 use crate::{output, source};
+
+/// A document from a file or standard input.
+pub(crate) struct DocumentText {
+    pub(crate) name: String,
+    pub(crate) text: String,
+    /// True if the whole text is one block, without a fence.
+    pub(crate) is_block: bool,
+}
+
+impl DocumentText {
+    /// # Errors
+    /// If the file cannot be read.
+    pub(crate) fn read(file: &str) -> Result<Self, Issues> {
+        Ok(Self { name: file.to_owned(), text: source::read_file_text(file)?, is_block: false })
+    }
+
+    /// True if the text has a block, or something that looks like one.
+    pub(crate) fn has_blocks(&self) -> bool {
+        !self.embeds().is_empty()
+    }
+
+    fn embeds(&self) -> Vec<Embed> {
+        if self.is_block {
+            return vec![Embed { line: 0, content: Content::Text(self.text.clone()) }];
+        }
+        find_embeds(&self.name, &self.text)
+    }
+}
 
 /// The blocks of all files.
 #[derive(Default)]
@@ -29,11 +57,12 @@ pub(crate) struct LoadedBlock {
 
 /// # Errors
 /// The errors of all blocks, or if there is none.
-pub(crate) fn load_blocks(files: &[String]) -> Result<LoadedDocuments, Issues> {
+pub(crate) fn load_blocks(texts: &[DocumentText]) -> Result<LoadedDocuments, Issues> {
     let mut document = LoadedDocuments::default();
     let mut issues = Issues::default();
-    for file in files {
-        for embed in find_embeds(file, &source::read_file_text(file)?) {
+    for text in texts {
+        let file = &text.name;
+        for embed in text.embeds() {
             let line = embed.line;
             let file_and_text = match embed.content {
                 // Pad with blank lines so that line numbers in the block match those in the file.
@@ -59,7 +88,7 @@ pub(crate) fn load_blocks(files: &[String]) -> Result<LoadedDocuments, Issues> {
         }
     }
     if document.blocks.is_empty() && document.unchecked_locations.is_empty() && issues.is_empty() {
-        let file_list_text = join_names(files.iter().map(String::as_str));
+        let file_list_text = join_names(texts.iter().map(|text| text.name.as_str()));
         return Err(Issue::whole(format!(
             "expected a ```netsplit block in {file_list_text}, found none"
         ))

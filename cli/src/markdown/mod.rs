@@ -13,7 +13,7 @@ use std::path::Path;
 pub(crate) use load::read_relative;
 
 use commonmark::{Fences, parse_opening_fence, without_options};
-pub(crate) use load::{LoadedBlock, LoadedDocuments, load_blocks};
+pub(crate) use load::{DocumentText, LoadedBlock, LoadedDocuments, load_blocks};
 
 const FENCE_LANGUAGE: &str = "netsplit";
 

@@ -2,7 +2,9 @@
 
 use serde_json::json;
 
-use crate::harness::{netsplit, run_with_stdin, scenario_with_value, small_scenario};
+use crate::harness::{
+    netsplit, run_with_stdin, scenario_with_value, small_scenario, write_temp_file,
+};
 
 #[test]
 fn passing_claims_exit_with_0() {
@@ -60,4 +62,24 @@ fn a_scenario_without_claims_passes() {
     let output =
         run_with_stdin(&["claims", "-"], scenario_with_value("/claims", json!([])).as_bytes());
     assert_eq!((output.exit_code, output.stdout.as_str()), (0, "- has no claims\n"));
+}
+
+#[test]
+fn the_content_decides_between_a_document_and_a_scenario() {
+    let block = "lab: start\nexpect: p99 <= 1us\n";
+    let false_claim = json!([{ "says": "False.", "holds": "p50 <= 1us" }]);
+    for (text, exit_code) in [
+        (format!("# Post\n\n```netsplit\n{block}```\n"), 1),
+        (block.to_owned(), 1),
+        (scenario_with_value("/claims", false_claim), 1),
+        (format!("# Post\n\n```yaml\n{block}```\n"), 2),
+    ] {
+        let files = ["by-content.txt", "by-content.yaml", "by-content.md"]
+            .map(|name| write_temp_file(name, text.as_bytes()));
+        let outputs = files.iter().map(|file| netsplit(&["claims", file, "--seeds", "1"]));
+        let piped = run_with_stdin(&["claims", "-", "--seeds", "1"], text.as_bytes());
+        for output in outputs.chain([piped]) {
+            assert_eq!(output.exit_code, exit_code, "{text}: {}{}", output.stdout, output.stderr);
+        }
+    }
 }

@@ -55,7 +55,7 @@ fn format_of(file: &[u8]) -> Option<Format> {
 }
 
 /// True if a file with this start is a picture.
-pub(crate) fn is_picture(head: &[u8]) -> bool {
+pub fn is_picture(head: &[u8]) -> bool {
     format_of(head).is_some()
 }
 

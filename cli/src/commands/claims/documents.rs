@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use super::format_notices;
 use crate::arguments::{Claims, run_limits};
-use crate::markdown::LoadedBlock;
+use crate::markdown::{DocumentText, LoadedBlock};
 use crate::progress::Progress;
 use crate::report::counted;
 use crate::{markdown, output};
@@ -45,9 +45,9 @@ struct ExpectationReport<'a> {
 ///
 /// # Errors
 /// The errors of all blocks, before any of them runs.
-pub(super) fn check_documents(claims: &Claims) -> Result<bool, Issues> {
+pub(super) fn check_documents(texts: &[DocumentText], claims: &Claims) -> Result<bool, Issues> {
     let markdown::LoadedDocuments { blocks, unchecked_locations: unchecked } =
-        &markdown::load_blocks(&claims.sources)?;
+        &markdown::load_blocks(texts)?;
     let seeds = claims.seeds.unwrap_or(DEFAULT_SEEDS);
     let limits = run_limits();
     let case_count = blocks.iter().map(|block| block.resolved.cases.len()).sum();

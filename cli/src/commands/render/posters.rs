@@ -10,7 +10,7 @@ use netsplit_picture::poster::Poster;
 use rayon::prelude::*;
 
 use crate::arguments::{Render, run_limits};
-use crate::markdown::{self, LoadedBlock, is_markdown};
+use crate::markdown::{self, DocumentText, LoadedBlock, is_markdown};
 use crate::progress::Progress;
 use crate::report::counted;
 use crate::{files, output, source};
@@ -27,7 +27,8 @@ pub(super) fn is_document(name: &str) -> bool {
 pub(super) fn write_posters(args: &Render) -> Result<CheckOutcome, Issues> {
     let documents = [std::slice::from_ref(&args.selection.source), &args.documents].concat();
     let folder = runtime_folder(args, &documents).map_err(Issue::whole)?.join("posters");
-    let blocks = markdown::load_blocks(&documents)?.blocks;
+    let texts: Result<Vec<_>, _> = documents.iter().map(|file| DocumentText::read(file)).collect();
+    let blocks = markdown::load_blocks(&texts?)?.blocks;
     fs::create_dir_all(&folder).map_err(|cause| {
         Issue::whole(format!("--output: cannot create {}: {cause}", folder.display()))
     })?;
