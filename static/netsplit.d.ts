@@ -1825,7 +1825,7 @@ export type ScenarioFields<Short> = {
       /** Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to the number of cores if there is no limit. Range: 0.001 to 1024. */
       request?: number | null;
     } | null;
-    /** Each handler that has a lasting effect, with the handler that undoes it, as in `{ charge: refund }`. The saga check `all-or-compensated` counts both for each saga. Write `{}` for a service that only does lookups or sends notifications. If omitted, the effects are inferred from the handlers that a step and its compensation call. */
+    /** Each handler that has a lasting effect, with the handler that undoes it, as in `{ charge: refund }`, or with `none`. The saga check `all-or-compensated` counts both for each saga. Write `{}` for a service that only does lookups or sends notifications. If omitted, the effects are inferred from the handlers that a step and its compensation call. */
     effects?: Record<string, string> | null;
     /** Endpoint propagation delay: how long callers keep sending requests to a replica after it starts to terminate or stops being ready. A rollout drops requests unless the preStop delay (`shutdown.delay`) is longer. Range: 0s to 3600s. Default: `"500ms"`. */
     endpoint_delay?: string | Shorthand<Short, 0>;
@@ -3985,11 +3985,11 @@ export type ScenarioFields<Short> = {
   } | null;
   /** The centre of each node in the diagram as `[x, y]` in whole pixels, keyed by node name; y grows downwards. They give the columns and their order. A node without a position follows its neighbours. Positions take precedence over `place` and never change a result. */
   positions?: Record<string, number[]>;
-  /** A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`. */
+  /** A map from parameter path to the origin of each value: `measured`, `declared` or `assumed`. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`. */
   provenance?: Record<string, "measured" | "declared" | "assumed">;
   /** The question that the page asks above the figure, such as "The server is back. Why is the site still down?". `story.claim` is its answer. Default: `""`. */
   question?: string;
-  /** The conditions under which an imported system was recorded. Well above the recorded load, an SLO that passes on assumed capacity is inconclusive. */
+  /** The conditions under which an imported system was recorded. This key marks a scenario as imported. Well above the recorded load, an SLO that passes on assumed capacity is inconclusive. */
   recorded?: {
     /** The thread, core and replica counts that the importer assumed, keyed by parameter path. Any other count is no longer assumed. */
     assumed_counts?: Record<string, number>;

@@ -4,6 +4,7 @@
 //! Without them it may be inconclusive, but never wrong.
 
 use netsplit_base::summary::CheckOutcome;
+use netsplit_formats::input::yaml;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -140,6 +141,46 @@ fn verdict(scenario: &Value, seed: u32) -> (CheckOutcome, String) {
     verdict.map(|verdict| (verdict.holds, verdict.says)).expect("a saga has this verdict")
 }
 
+/// Adds each line that an inconclusive verdict advises, and checks that the scenario accepts it and that the doubt is gone.
+fn check_advice(scenario: &Value, says: &str, seed: u32) {
+    let code: Vec<_> = says.split('`').skip(1).step_by(2).collect();
+    let [lookup, path, effect] = code[..] else { panic!("seed {seed}: {says}") };
+    let node = path.strip_prefix("nodes.").expect("a node");
+    for line in [lookup, effect] {
+        let mut advised = scenario.clone();
+        advised["nodes"][node]["effects"] = yaml::read(line).expect("YAML")[0]["effects"].clone();
+        let (_, then) = verdict(&advised, seed);
+        assert!(!then.contains(&format!("`{path}`")), "seed {seed}, {line}: {then}");
+    }
+}
+
+#[test]
+fn the_advised_line_is_valid_whatever_the_handlers() {
+    let work = json!([{ "work": "1ms" }]);
+    for handlers in [
+        json!({ "any": work }),
+        json!({ "write": work, "read": work }),
+        json!({ "buy": work }),
+        json!({ "any": [{ "read": "limits" }] }),
+    ] {
+        let scenario = json!({
+            "v": 1, "duration": "6s", "cool_down": "2s",
+            "requests": { "buy": { "operation": "write" } },
+            "nodes": {
+                "users": { "kind": "client" },
+                "order": { "kind": "orchestrator", "steps": [{ "call": "points" }, { "call": "ship" }] },
+                "points": { "kind": "service", "external": true, "handlers": handlers },
+                "limits": { "kind": "store" },
+                "ship": service(&json!({ "any": [{ "fail": { "400": "50%" } }] })),
+            },
+            "workload": { "users": { "loop": "open", "to": "order", "rate": "10/s", "mix": { "requests": ["buy"] } } },
+        });
+        let (outcome, says) = verdict(&scenario, 1);
+        assert_eq!(outcome, CheckOutcome::Undecided, "{handlers}: {says}");
+        check_advice(&scenario, &says, 1);
+    }
+}
+
 /// Checks one saga, and returns its truth and its verdict without declarations.
 fn check(seed: u32) -> (CheckOutcome, CheckOutcome) {
     let bug = BUGS.get(seed as usize % (2 * BUGS.len())).copied();
@@ -148,6 +189,9 @@ fn check(seed: u32) -> (CheckOutcome, CheckOutcome) {
     let (inferred, says) = verdict(&scenario, seed);
     let asks = inferred == CheckOutcome::Undecided && says.contains("add `effects: {}` to `nodes.");
     assert!(inferred == truth || asks, "seed {seed}, {bug:?}: {says}\n{scenario}");
+    if asks {
+        check_advice(&scenario, &says, seed);
+    }
     let scenario = with_declarations(scenario);
     let (declared, says) = verdict(&scenario, seed);
     assert_eq!(declared, truth, "seed {seed}, {bug:?}: {says}\n{scenario}");

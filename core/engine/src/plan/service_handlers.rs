@@ -1,10 +1,15 @@
 //! The handlers of a service by name, for the saga check.
 
+/// The undo of an effect that nothing undoes, as in `effects: { charge: none }`.
+pub const NO_UNDO: &str = "none";
+
 /// The names of a service's handlers, and the effects that it declares for the saga check.
 #[derive(Clone, Debug)]
 pub struct ServiceHandlers {
     /// Index of the service's node.
     pub node: u16,
+    /// True for a third party.
+    pub is_external: bool,
     /// A handler that no call of the scenario can run, which may be a forgotten undo.
     pub uncalled: Option<String>,
     /// By request type: the handler of a write that names no endpoint.

@@ -3,7 +3,7 @@
 use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Issues, Path, unknown};
 use netsplit_engine::plan::Notice;
-use netsplit_engine::plan::service_handlers::ServiceHandlers;
+use netsplit_engine::plan::service_handlers::{NO_UNDO, ServiceHandlers};
 
 use super::params::Service;
 use crate::node_kinds::contract::NodeContext;
@@ -17,13 +17,19 @@ fn has_orchestrator(scenario: &Scenario) -> bool {
 /// Reports effects and undos that are no handlers of the service.
 pub(super) fn check(service: &Service, path: &Path, issues: &mut Issues) {
     for (effect, undo) in service.effects.iter().flatten() {
-        let missing = [effect, undo].into_iter().find(|name| !service.handlers.contains_key(*name));
+        let mut names = std::iter::once(effect).chain((undo != NO_UNDO).then_some(undo));
+        let missing = names.find(|name| !service.handlers.contains_key(*name));
         if let Some(name) = missing {
             let problem = unknown("handler", name, service.handlers.keys().map(String::as_str));
-            let rule = "`effects` maps a handler of this service to the handler that undoes it";
+            let rule = "`effects` maps a handler of this service to the handler that undoes it, or to `none`";
             issues.add(&path.child("effects").child(effect), format!("{problem} ({rule})"));
         }
     }
+}
+
+/// True if `effects` names a handler as an undo. Such a handler is valid before any compensation calls it.
+pub(super) fn is_undo(service: &Service, handler: &str) -> bool {
+    service.effects.iter().flatten().any(|(_, undo)| undo == handler)
 }
 
 /// Reports a declaration that no saga check reads.
@@ -72,6 +78,7 @@ pub(crate) fn resolve(scenario: &Scenario, topics: &[String]) -> Vec<ServiceHand
         let request_types = scenario.requests.keys().map(String::as_str);
         services.push(ServiceHandlers {
             node,
+            is_external: service.external,
             uncalled: service.handlers.keys().find(|handler| !is_called(handler)).cloned(),
             defaults: ["write"].into_iter().chain(request_types).map(default_handler).collect(),
             effects: service.effects.clone().map(Vec::from_iter),

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use netsplit_base::params::{Issues, Path, Ratio, join_names, shorten, unknown};
 use netsplit_engine::plan::Notice;
 
+use super::effects;
 use super::params::Service;
 use crate::node_kinds::OPERATIONS;
 use crate::node_kinds::compile::status_outcome;
@@ -42,7 +43,10 @@ pub(super) fn check(service: &Service, site: NodeContext<'_>, path: &Path, issue
         // The topics are listed lazily, because listing them visits every node.
         let topics = std::iter::once_with(|| site.topics()).flatten();
         let valid_names = OPERATIONS.into_iter().chain(types).chain(topics);
-        if !valid_names.clone().any(|name| name == operation) && !*has_endpoints {
+        if !valid_names.clone().any(|name| name == operation)
+            && !effects::is_undo(service, operation)
+            && !*has_endpoints
+        {
             let problem = unknown("handler name", operation, valid_names);
             let rule =
                 "a handler is named after an operation, request type, topic or called `endpoint`";

@@ -72,7 +72,7 @@ node! {
         /// Whether a replica whose process has exited is removed from load balancing even without a readiness probe, as a pod is
         /// removed from its Kubernetes Service.
         remove_exited: bool = false, @fixed;
-        /// Each handler that has a lasting effect, with the handler that undoes it, as in `{ charge: refund }`. The saga check
+        /// Each handler that has a lasting effect, with the handler that undoes it, as in `{ charge: refund }`, or with `none`. The saga check
         /// `all-or-compensated` counts both for each saga. Write `{}` for a service that only does lookups or sends notifications. If
         /// omitted, the effects are inferred from the handlers that a step and its compensation call.
         effects: Option<BTreeMap<String, String>> = None, @fixed;

@@ -165,7 +165,7 @@ pub(super) const SETTINGS: &[Setting] = &[
     policy("*.*.limit.wait", "rate limiter's longest wait", Headroom),
     policy("*.*.limit.window", "rate limiter's window", Free),
     // The keys of a node that are no policies.
-    key("nodes.*.label", Annotation), key("nodes.*.place", Annotation), key("nodes.*.external", Annotation), key("calls.*.label", Annotation),
+    key("nodes.*.label", Annotation), key("nodes.*.place", Annotation), key("nodes.*.external", Structure), key("calls.*.label", Annotation),
     key("nodes.*.handlers", Given), key("nodes.*.work", Given), key("nodes.*.read", Given), key("nodes.*.write", Given), key("nodes.*.apply", Given),
     key("nodes.*.fsync", Given), key("nodes.*.statement", Given), key("nodes.*.save", Given), key("nodes.*.replay", Given), key("nodes.*.bug", Given),
     key("nodes.*.refuse", Given), key("nodes.*.price", Given), key("nodes.*.strain", Given), key("nodes.*.warm_up", Given),

@@ -7,7 +7,7 @@
 //! | runs a [pair of handlers](super::handler_pairs) | the runs of those handlers |
 //! | starts an inner saga or two-phase commit | the changes that it has committed |
 //! | is a command to a participant | the participant's durable log |
-//! | only reads data | none |
+//! | only reads data | none; unknown at a named endpoint or a third party without `effects` |
 //! | calls a service without transactions or `effects` | the executions of its handlers |
 
 mod services;
@@ -177,6 +177,7 @@ impl CalledStep<'_> {
                 self.service_entry(node, writes)
             });
         }
+        entries.extend(self.reading_entry());
         // An event may perform the action or compensation that is missing from the balance.
         let executions = self.transactions.executions;
         let undone_by_event = self.untracked.undoes_by_event

@@ -7,7 +7,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::plan::service_handlers::ServiceHandlers;
 use netsplit_engine::protocols::saga::footprint::Footprint;
 use netsplit_engine::protocols::saga::{CallStep, CallTarget};
-use netsplit_engine::vocabulary::RequestKind;
+use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use super::untracked::leads_to_data;
 
@@ -67,6 +67,10 @@ pub(super) struct StepHandlers<'a> {
     pub(super) entries: Vec<Handler<'a>>,
     pub(super) action: Vec<Handler<'a>>,
     pub(super) compensation: Vec<Handler<'a>>,
+    /// The handlers of the action that may have an effect, although they change no data: named endpoints, and those of third parties.
+    pub(super) possible_effects: Vec<Handler<'a>>,
+    /// The other handlers of the action that call further nodes. They only look something up, or have their effect at those nodes.
+    pub(super) delegating: Vec<Handler<'a>>,
     /// The services at which several handlers could form the pair.
     pub(super) ambiguous: Vec<Pair<'a>>,
 }
@@ -118,7 +122,7 @@ impl<'a> HandlerPairs<'a> {
             entries: entry_places(plan, call.action).iter().filter_map(handler).collect(),
             action: action_places.iter().filter_map(handler).collect(),
             compensation: undo_places.iter().filter_map(handler).collect(),
-            ambiguous: Vec::new(),
+            ..StepHandlers::default()
         };
         // The data that such a handler changes is counted instead.
         let has_tracked_effect = |place: &(u16, u16)| {
@@ -127,6 +131,15 @@ impl<'a> HandlerPairs<'a> {
             handlers.any(|handler| handler.is_declared_effect(plan))
                 || leads_to_data(plan, footprint)
         };
+        for place @ &(node, endpoint) in &action_places {
+            let is_external = service(plan, node).is_some_and(|service| service.is_external);
+            let handlers = &plan.settings[0].nodes[usize::from(node)].handlers;
+            if (endpoint != 0 || is_external) && !has_tracked_effect(place) {
+                step.possible_effects.extend(handler(place));
+            } else if !handlers.at(endpoint, Verb::Write, kind).is_leaf() {
+                step.delegating.extend(handler(place));
+            }
+        }
         for node in plan.services.iter().filter(|it| it.effects.is_none()).map(|it| it.node) {
             let only = |these: &[Handler<'a>], others: &[Handler<'a>]| -> Vec<&'a str> {
                 let at_node = these.iter().filter(|it| it.node == node && !others.contains(it));

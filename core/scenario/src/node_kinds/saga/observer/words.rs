@@ -57,10 +57,10 @@ fn problem(plan: &Plan, saga: &Saga, step: u32, anomaly: Anomaly) -> String {
         }
         Anomaly::Unknown(UnknownReason::Undeclared(node)) => {
             let label = &plan.shape.topology.nodes[usize::from(node)].label;
-            return if *label == participant_label(plan, saga, step) {
-                "was not undone".to_owned()
-            } else if saga.outcome() == Some(SagaOutcome::Completed) {
+            return if saga.outcome() == Some(SagaOutcome::Completed) {
                 format!("made a call to {label} that ran more than once")
+            } else if *label == participant_label(plan, saga, step) {
+                "was not undone".to_owned()
             } else {
                 format!("called {label}, whose effect is unknown")
             };

@@ -1,6 +1,7 @@
 //! The effects of a saga step at services. Only a pair of handlers can fail a saga; any other call that may have had an effect leaves it unchecked.
 
 use netsplit_base::params::join_names;
+use netsplit_engine::plan::service_handlers::NO_UNDO;
 use netsplit_machines::transactions::saga::Effect;
 
 use super::super::balance::{Anomaly, Entry, UnknownReason};
@@ -39,6 +40,24 @@ impl CalledStep<'_> {
         let is_plain = self.call.compensation.is_none() && self.call.action.endpoint == 0;
         let mut entries = self.own_handlers().entries.iter().map(|handler| handler.node);
         entries.find(|node| is_plain && !self.has_known_effect() && !self.is_declared(*node))
+    }
+
+    /// The doubt about a step that only reads data, but calls an undeclared handler that may have an effect too.
+    pub(super) fn reading_entry(&self) -> Option<Entry> {
+        let step = self.own_handlers();
+        let is_excess = self.transactions.executions.commits > usize::from(self.is_completed);
+        let is_harmless = !self.untracked.only_reads || self.is_completed && self.call.idempotent;
+        let mut entries = step.entries.iter().filter(|_| is_excess && !is_harmless);
+        let entry =
+            entries.find(|it| step.possible_effects.contains(it) && !self.is_declared(it.node))?;
+        Some(Err(UnknownReason::Undeclared(entry.node)))
+    }
+
+    /// True if every handler that the action runs at a service is [delegating](StepHandlers::delegating).
+    fn delegates(&self, node: u16) -> bool {
+        let step = self.own_handlers();
+        let mut handlers = step.action.iter().filter(|handler| handler.node == node).peekable();
+        handlers.peek().is_some() && handlers.all(|handler| step.delegating.contains(handler))
     }
 
     /// The worst anomaly of the step's pairs of handlers.
@@ -110,7 +129,7 @@ impl CalledStep<'_> {
             has_lost_write.then_some(UnknownReason::SkippedWrite)?
         } else {
             let is_doubtful = !self.pairs.covers(self.facts.plan, self.key.step, node)
-                && (self.lacks_undo(node, writes) || self.may_remain(anomaly?, writes));
+                && (self.lacks_undo(node, writes) || self.may_remain(node, anomaly?, writes));
             is_doubtful.then_some(UnknownReason::Undeclared(node))?
         };
         let is_pending = writes.is_open && !writes.is_repeated && self.is_running()
@@ -118,7 +137,8 @@ impl CalledStep<'_> {
         Some(Err(if is_pending { UnknownReason::InFlight } else { reason }))
     }
 
-    /// True if the action has run a handler of a service that the compensation also calls, but not as often, or whose possible undo has not run.
+    /// True if the action has run a handler of a service that the compensation also calls, but not as often, or whose possible undo has not run,
+    /// or that may have an effect and has no undo.
     fn lacks_undo(&self, node: u16, writes: PlainWrites) -> bool {
         let this_step = self.own_handlers();
         let calls = |handler: &Handler<'_>, compensates| {
@@ -130,14 +150,18 @@ impl CalledStep<'_> {
             }
             let mut undos =
                 this_step.compensation.iter().filter(|undo| !this_step.action.contains(undo));
-            self.possible_undo(node).is_none()
+            self.possible_undo(node).is_none() && !this_step.possible_effects.contains(handler)
                 || undos.any(|undo| undo.node == node && calls(undo, true) > 0)
         };
         let mut handlers =
             this_step.action.iter().filter(|it| it.node == node && !this_step.entries.contains(it));
+        let is_untracked = |handler: &Handler<'_>| {
+            writes.committed.is_some()
+                || this_step.possible_effects.contains(handler)
+                || is_without_data(self.facts.plan, node)
+        };
         !self.is_completed
-            && (writes.committed.is_some() || is_without_data(self.facts.plan, node))
-            && handlers.any(|handler| calls(handler, false) > 0 && !is_undone(handler))
+            && handlers.any(|it| calls(it, false) > 0 && !is_undone(it) && is_untracked(it))
     }
 
     /// A handler of a service that is in no pair, and that only a compensation calls, or nothing does.
@@ -153,14 +177,15 @@ impl CalledStep<'_> {
         undo.map(|handler| handler.name).or_else(|| uncalled_handler(self.facts.plan, node))
     }
 
-    /// False for a call that counts as a lookup, because the step has its effect elsewhere or rejected the request.
-    fn may_remain(&self, anomaly: Anomaly, writes: PlainWrites) -> bool {
+    /// False for a call that counts as a lookup, because it only reads, or the step has its effect elsewhere or rejected the request.
+    fn may_remain(&self, node: u16, anomaly: Anomaly, writes: PlainWrites) -> bool {
         let is_undone_elsewhere = || {
             let mut nodes = self.commits.plain_writes(self.key);
             self.commits.has_changed_data(self.facts, self.key, true)
-                || nodes.any(|(_, writes)| writes.balance().undos > 0)
+                || nodes.any(|(node, writes)| writes.balance().undos > 0 && !self.delegates(node))
         };
         match self.state.effect {
+            _ if !writes.is_repeated && self.delegates(node) => false,
             _ if anomaly != Anomaly::NotUndone => true,
             Some((Effect::Compensated, at)) if Some(at) < writes.committed => true,
             Some((Effect::Refused, _)) => false,
@@ -187,12 +212,13 @@ impl CalledStep<'_> {
             let quoted: Vec<_> = names.iter().map(|name| format!("`{name}`")).collect();
             join_names(quoted.iter().map(String::as_str))
         });
-        let counts = format!(
-            "{} ran {effects} {}, and {undos} {}.",
-            node.label,
-            times(total.commits),
-            times(total.undos)
-        );
+        let undone = if pair.undos == [NO_UNDO] {
+            "nothing undoes it".to_owned()
+        } else {
+            format!("{undos} {}", times(total.undos))
+        };
+        let counts =
+            format!("{} ran {effects} {}, and {undone}.", node.label, times(total.commits));
         Some(if self.is_declared(pair.node) {
             counts
         } else {
@@ -208,16 +234,14 @@ impl CalledStep<'_> {
         let plan = self.facts.plan;
         let step = self.own_handlers();
         let called = step.action.iter().filter(|handler| handler.node == node);
-        let effect = called.min_by_key(|handler| step.compensation.contains(handler));
+        let effect = called
+            .min_by_key(|it| (step.compensation.contains(it), !step.possible_effects.contains(it)));
         let shared = effect.filter(|handler| step.compensation.contains(handler));
-        let undo = self.possible_undo(node).or(shared.map(|handler| handler.name));
+        let undo =
+            self.possible_undo(node).or(shared.map(|handler| handler.name)).unwrap_or(NO_UNDO);
         let effect = effect.map_or("any", |handler| handler.name);
-        let otherwise = match undo {
-            Some(undo) => format!("`effects: {{ {effect}: {undo} }}`"),
-            None => format!("a handler `undo` and `effects: {{ {effect}: undo }}`"),
-        };
         format!(
-            "For a lookup, add `effects: {{}}` to `nodes.{}`; otherwise add {otherwise}.",
+            "For a lookup, add `effects: {{}}` to `nodes.{}`; otherwise add `effects: {{ {effect}: {undo} }}`.",
             plan.shape.topology.nodes[usize::from(node)].name
         )
     }
