@@ -197,6 +197,7 @@ impl Runtime for InnerRuntime<'_> {
         check_saga_transaction(task: TaskId, request: &Request, timeline: u32) -> Option<Outcome>;
         note_commit(request: &Request, commit: u32, is_lost: bool);
         note_read(request: &Request, value: u32);
+        note_miss(task: TaskId);
         note_branch(branch: two_phase::BranchId, change: BranchAccess);
         note_timeline(timeline: u32);
         start(program: u16, request: &Request);

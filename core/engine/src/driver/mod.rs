@@ -335,6 +335,9 @@ pub trait Runtime {
     /// Reports the value that a read-only transaction has seen, if its response carries none.
     fn note_read(&mut self, request: &Request, value: u32);
 
+    /// Reports that a cache has no entry for a task's read.
+    fn note_miss(&mut self, task: TaskId);
+
     /// Reports a change of a database branch of a two-phase commit.
     fn note_branch(&mut self, branch: two_phase::BranchId, change: BranchAccess);
 

@@ -17,6 +17,8 @@ pub struct Access {
     pub call: StoreCall,
     /// True for a read that no client waits for.
     pub is_detached: bool,
+    /// True for a read that a cache could not serve from an entry, even if it then got its value from a load.
+    pub is_miss: bool,
     /// The saga step that made a plain write. Such a write also has an access if it goes to a service.
     pub step: Option<StepWrite>,
     /// The source of an access to a store.
@@ -102,6 +104,7 @@ impl AccessId {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Details {
     pub(crate) is_detached: bool,
+    pub(crate) is_miss: bool,
     pub(crate) step: Option<StepWrite>,
 }
 
@@ -197,8 +200,9 @@ pub fn accesses(recording: &Recording) -> impl Iterator<Item = Access> {
     let mut details = log.details.iter().peekable();
     calls.map(move |(index, call)| {
         let entry = details.next_if(|(id, _)| id.0 == index);
-        let Details { is_detached, step } = entry.map(|(_, details)| *details).unwrap_or_default();
+        let Details { is_detached, is_miss, step } =
+            entry.map(|(_, details)| *details).unwrap_or_default();
         let source = log.sources.get(index as usize).copied().unwrap_or_default();
-        Access { call: *call, is_detached, step, source }
+        Access { call: *call, is_detached, is_miss, step, source }
     })
 }

@@ -289,6 +289,15 @@ impl Runtime for DriverRuntime<'_> {
         }
     }
 
+    fn note_miss(&mut self, task: TaskId) {
+        let simulation = &mut *self.simulation;
+        let call =
+            simulation.tasks.get(task).and_then(|task| simulation.calls.get(task.request.call));
+        if let Some(access) = call.and_then(|call| call.access) {
+            simulation.recorder.access_details(access).is_miss = true;
+        }
+    }
+
     fn note_branch(&mut self, branch: two_phase::BranchId, change: BranchAccess) {
         self.simulation.record_branch(branch, change);
     }

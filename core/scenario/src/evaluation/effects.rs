@@ -35,7 +35,7 @@ pub(super) const FAULT_EFFECTS: Observer = Observer {
             better: Polarity::Lower,
             shown: DisplayPriority::Later,
             line: None,
-            text: "Duplicate writes: the number of times that a service or store re-executed a write because it received a duplicate request, over the whole run. Duplicate writes are counted at stores, databases, brokers and services that call no other node; not at caches, locks, or consumers that only publish transactionally.",
+            text: "Duplicate writes: the number of times that a service or store re-executed a write because it received a duplicate request, over the whole run. Duplicate writes are counted at stores, databases, brokers, and services that write to no other node, even if they read, lock or update a cache; not at caches, locks, or consumers that only publish transactionally.",
             applies: |plan| may_repeat(plan) || plan.wants("duplicates"),
             measure: |facts| Some(duplicates::count(facts).into()),
             note: no_note,

@@ -5,7 +5,9 @@ use netsplit_machines::events::EventChange;
 
 use crate::driver::TaskId;
 use crate::payload::Payload;
+use crate::plan::Op;
 use crate::recording::accesses::AppliedWrite;
+use crate::simulation::call::accesses::transaction_writes;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::task::{Placement, Task};
 use crate::vocabulary::{NO_REQUEST, Observed, RequestKind, Verb};
@@ -49,13 +51,24 @@ impl Simulation {
         self.calls.may_arrive_twice() && task.request.verb.mutates() && self.recorder.keeps_all()
     }
 
-    /// True if a write has its effect in this node: a store, or a service that calls no other node.
+    /// True if a write has its effect in this node: a store, or a service that passes it on to no other node.
     pub(super) fn takes_effect_at(&self, node: usize, task: &Task) -> bool {
         let traits = &self.shape.traits[node];
         let machine = &self.settings.nodes[node].machine;
         (traits.keeps_writes || traits.takes_events)
-            && self.program_of(task).is_leaf()
+            && !self.program_of(task).ops().iter().any(|op| self.passes_write_on(op))
             && machine.as_ref().is_none_or(|settings| settings.changes_data(&task.request))
+    }
+
+    /// True if an instruction leaves the effect of a write to another node. A read, a lock and a cache update do not.
+    fn passes_write_on(&self, op: &Op) -> bool {
+        match *op {
+            Op::Read(_) | Op::Lock(_) | Op::Unlock(_) | Op::Put { .. } => false,
+            Op::Transaction { route, number, .. } => {
+                transaction_writes(&self.plan, self.shape.routes[usize::from(route)].to, number)
+            }
+            _ => !op.routes().is_empty(),
+        }
     }
 
     /// Records a write that reaches the driver of a replicated store. Compare-and-sets are excluded, because they appear in the log even when they

@@ -100,6 +100,9 @@ impl CacheDriver {
         };
         let hit = matches!(lookup, Lookup::Hit(_));
         run.observe(Observed::Lookup { hit });
+        if !hit {
+            run.note_miss(task);
+        }
         match lookup {
             Lookup::Hit(value) => run.reply(task, Outcome::Success, value),
             Lookup::Load => {

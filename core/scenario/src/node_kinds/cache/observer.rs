@@ -2,14 +2,16 @@
 
 use netsplit_base::collections::SortedSet;
 use netsplit_base::summary::{Line, Polarity};
+use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, DisplayPriority, EvaluationContext, IN_TRANSIT, Loss, LossDefinition,
+    ChartDefinition, Derived, DisplayPriority, EvaluationContext, IN_TRANSIT, Loss, LossDefinition,
     MetricDefinition, Observer, TimeAxis, checked_ratio, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
-use netsplit_engine::vocabulary::Observed;
+use netsplit_engine::recording::accesses::accesses;
+use netsplit_engine::vocabulary::{Observed, Outcome, Verb};
 
 use super::plan::Settings;
 
@@ -22,7 +24,7 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
         better: Polarity::Higher,
         shown: DisplayPriority::First,
         line: Some(("hits", "hits")),
-        text: "Cache hit ratio: the percentage of cache lookups in the measurement window that found an unexpired entry. A lookup that fails, for example because the cache is down, counts as neither a hit nor a miss. A lookup that waits for another request to load the value (request coalescing) counts as a cache miss.",
+        text: "Cache hit ratio: the percentage of cache lookups in the measurement window that found an unexpired entry. A lookup that fails, for example because the cache is down, counts as a miss; a lab counts only the lookups that reach its cache. A lookup that waits for another request to load the value (request coalescing) counts as a cache miss.",
         applies: has_caches,
         measure: hit_ratio,
         note: no_note,
@@ -34,9 +36,10 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
         applies: has_caches,
         lines: |facts| {
             let time_axis = TimeAxis::of(facts.recording);
+            let lookups = facts.get::<Lookups>();
             let count = |only_hits: bool| {
-                let matching_lookups = all_lookups(facts).filter(|(_, hit)| *hit || !only_hits);
-                time_axis.count(matching_lookups.map(|(observation, _)| observation.at))
+                let matching_lookups = lookups.0.iter().filter(|(_, hit)| *hit || !only_hits);
+                time_axis.count(matching_lookups.map(|(at, _)| *at))
             };
             vec![Line::new("hits", time_axis.shares(&count(true), &count(false)))]
         },
@@ -54,21 +57,49 @@ fn writes_behind(plan: &Plan) -> bool {
     caches.any(|(_, settings)| settings.delay.is_some())
 }
 
-/// Every look-up, and whether it hit.
-fn all_lookups<'a>(facts: &EvaluationContext<'a>) -> impl Iterator<Item = (&'a Observation, bool)> {
+/// The time of every lookup, and whether it hit.
+struct Lookups(Vec<(Instant, bool)>);
+
+impl Derived for Lookups {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
+        Self(if facts.plan.source.is_lab {
+            lookups_at_caches(facts)
+        } else {
+            lookups_of_callers(facts)
+        })
+    }
+}
+
+/// The lookups that reached a cache. A lab teaches how well a cache holds its keys.
+fn lookups_at_caches(facts: &EvaluationContext<'_>) -> Vec<(Instant, bool)> {
     let observations = facts.recording.observations.iter();
-    observations.filter_map(|observation| match observation.what {
-        Observed::Lookup { hit } => Some((observation, hit)),
+    let lookups = observations.filter_map(|observation| match observation.what {
+        Observed::Lookup { hit } => Some((observation.at, hit)),
         _ => None,
-    })
+    });
+    lookups.collect()
+}
+
+/// The lookups as their callers saw them. A lookup that fails or hangs is a miss, even if the cache had the entry.
+fn lookups_of_callers(facts: &EvaluationContext<'_>) -> Vec<(Instant, bool)> {
+    let lookups = accesses(facts.recording).filter_map(|access| {
+        let call = access.call;
+        let is_lookup =
+            call.kind == Verb::Read && facts.plan.shape.traits[usize::from(call.store)].is_cache;
+        let is_in_transit =
+            call.outcome.is_none() && call.invoked + IN_TRANSIT >= facts.recording.end;
+        let hit = call.outcome == Some(Outcome::Success) && !access.is_miss;
+        (is_lookup && !is_in_transit).then_some((call.invoked, hit))
+    });
+    lookups.collect()
 }
 
 fn hit_ratio(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
-    let measured_lookups =
-        all_lookups(facts).filter(|(observation, _)| (from..to).contains(&observation.at));
+    let all_lookups = facts.get::<Lookups>();
+    let measured_lookups = all_lookups.0.iter().filter(|(at, _)| (from..to).contains(at));
     let (hits, lookups) = measured_lookups
-        .fold((0, 0), |(hits, lookups), (_, hit)| (hits + u64::from(hit), lookups + 1));
+        .fold((0, 0), |(hits, lookups), (_, hit)| (hits + u64::from(*hit), lookups + 1));
     checked_ratio(hits, lookups)
 }
 
