@@ -235,7 +235,7 @@ pub struct Request {
 
 impl Request {
     /// Creates an untraced read that belongs to no call or client request, as a template for probes, replica jobs and handshakes.
-    pub fn internal(fortune: RandomKey) -> Self {
+    pub fn synthetic(fortune: RandomKey) -> Self {
         Self {
             fortune,
             call: CallId::default(),

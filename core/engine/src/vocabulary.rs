@@ -149,6 +149,8 @@ words! {
         Hint = "hint",
         /// The pre-commit of three-phase commit, sent after all participants have voted yes.
         PreCommit = "pre-commit",
+        /// A Raft leader tells its successor to start an election at once (`TimeoutNow`).
+        LeadershipTransfer = "leadership transfer",
     }
 }
 

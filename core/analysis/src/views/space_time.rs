@@ -4,7 +4,6 @@ use netsplit_base::panel::Tone;
 use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::message_names::message_name;
 use netsplit_engine::vocabulary::{NO_REQUEST, Verb};
 use serde::{Deserialize, Serialize};
 
@@ -261,15 +260,11 @@ impl Viewer {
                 DeliveryOutcome::Lost(at) => DeliveryStatus::Lost { at: at.as_secs() },
                 DeliveryOutcome::Flying(until) => DeliveryStatus::Flying { until: until.as_secs() },
             },
-            kind: self.name_of(message).to_owned(),
+            kind: message.kind.word().to_owned(),
             request: (message.request != NO_REQUEST).then_some(message.request),
             says: self.describe_message(message),
             tie,
         }
-    }
-
-    fn name_of(&self, message: &Message) -> &'static str {
-        message_name(&self.plan.shape, message.link, message.kind)
     }
 
     fn describe_message(&self, message: &Message) -> String {
@@ -286,7 +281,7 @@ impl Viewer {
             DeliveryOutcome::Lost(at) => format!("was lost after {}", transit_time(at)),
             DeliveryOutcome::Flying(_) => "was in flight at the end of the run".to_owned(),
         };
-        let kind = self.name_of(message);
+        let kind = message.kind.word();
         let sent = message.sent_at.as_secs();
         format!("{kind}{request_text}, {endpoints}, sent at {sent:.6} s, {delivery}")
     }
@@ -387,7 +382,7 @@ impl Viewer {
             });
         let describe = |message: &Message| {
             let endpoints = self.plan.shape.topology.way(message.link);
-            let kind = self.name_of(message);
+            let kind = message.kind.word();
             let at = message.end_time().as_secs();
             format!("{kind} from {endpoints} at {at:.6} s")
         };

@@ -8,10 +8,6 @@ use crate::vocabulary::{MessageKind, ReplicaRole};
 /// Raft's timers, indexed by timer number.
 pub(crate) const TIMERS: [Timer; 3] = [Timer::Election, Timer::Heartbeat, Timer::Quorum];
 
-/// The kind under which a leadership transfer is recorded. No other message between replicas has it. A kind of its own would
-/// change digests, and links store the id `act`.
-pub(crate) const TRANSFER: MessageKind = MessageKind::Act;
-
 /// The [`MessageKind`] of a Raft message.
 pub fn kind<C, S: StateMachine<C>>(message: &RaftMessage<C, S>) -> MessageKind {
     match message.kind() {
@@ -23,7 +19,7 @@ pub fn kind<C, S: StateMachine<C>>(message: &RaftMessage<C, S>) -> MessageKind {
         Kind::Accepted => MessageKind::Acknowledge,
         Kind::Rejected => MessageKind::Mismatch,
         Kind::Snapshot => MessageKind::Snapshot,
-        Kind::LeadershipTransfer => TRANSFER,
+        Kind::LeadershipTransfer => MessageKind::LeadershipTransfer,
         Kind::Heartbeat => MessageKind::Heartbeat,
     }
 }

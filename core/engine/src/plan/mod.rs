@@ -12,7 +12,6 @@ mod fault;
 mod fault_label;
 mod health;
 mod lifecycle;
-pub mod message_names;
 mod message_times;
 mod notice;
 pub(crate) mod program;

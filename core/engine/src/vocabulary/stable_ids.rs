@@ -19,7 +19,8 @@ pub const fn message_kind_id(kind: MessageKind) -> &'static str {
         MessageKind::Acknowledge => "acknowledgement",
         MessageKind::Mismatch => "mismatch",
         MessageKind::Value => "value",
-        MessageKind::Act => "act",
+        // Stored links name both by this id. No link between two processes carries both.
+        MessageKind::Act | MessageKind::LeadershipTransfer => "act",
         MessageKind::Compensate => "compensate",
         MessageKind::Acted => "acted",
         MessageKind::Refused => "refused",
@@ -71,7 +72,7 @@ mod tests {
              heartbeat,entries,acknowledgement,mismatch,value,act,compensate,acted,refused,\
              compensated,drop,cancel,prepare,promise,commit,abort,inquiry,digest,event,\
              connect,close,begun,accept,accepted,overtaken,decided,ping,pong,ping request,\
-             snapshot,hint,pre-commit"
+             snapshot,hint,pre-commit,act"
         );
         assert_eq!(Verb::ALL.map(verb_id), ["read", "write", "compare-and-set", "event"]);
     }

@@ -182,7 +182,7 @@ impl WritePath {
             }
             _ => "The follower has stored the write.".to_owned(),
         };
-        let name = message_label(plan, transit.link, transit.kind).0;
+        let name = message_label(transit.kind).0;
         transit.message(plan, name, self.focus).meaning(meaning)
     }
 

@@ -3,7 +3,6 @@
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::plan::message_names::message_name;
 use netsplit_engine::recording::Entry;
 
 use super::consensus::message_label;
@@ -38,10 +37,10 @@ fn sent_within<'a>(
 fn named_message(cursor: &Cursor<'_>, sent: &Transit, is_cluster: bool) -> Message {
     let plan = cursor.plan;
     if is_cluster {
-        return sent.message(plan, message_label(plan, sent.link, sent.kind).0, None);
+        return sent.message(plan, message_label(sent.kind).0, None);
     }
     let request = Focus::request(cursor.recording, sent.request);
-    sent.message(plan, message_name(&plan.shape, sent.link, sent.kind), request)
+    sent.message(plan, sent.kind.word(), request)
 }
 
 /// The first message that is sent on a link at an instant.

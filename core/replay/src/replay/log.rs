@@ -6,7 +6,6 @@ use netsplit_base::panel::{EventKind, LogFilter, LogLine};
 use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_engine::plan::message_names::message_name;
 use netsplit_engine::recording::{Entry, Observation, Recording, TraceEvent};
 use netsplit_engine::vocabulary::NO_REQUEST;
 
@@ -170,21 +169,20 @@ impl Replay {
 
     /// Formats a trace entry as a log line.
     fn format_entry(&self, entry: &Entry) -> Option<LogLine> {
-        let name = |link, kind| message_name(&self.plan.shape, link, kind);
         let (place, says, bad) = match entry.what {
             TraceEvent::Sent { link, request, kind, attempt, .. } => (
                 self.plan.shape.topology.way(link),
-                format!("sends {}", describe_message(name(link, kind), request, attempt)),
+                format!("sends {}", describe_message(kind.word(), request, attempt)),
                 kind.is_bad(),
             ),
             TraceEvent::Received { link, request, kind, attempt } => (
                 self.plan.shape.topology.way(link),
-                format!("delivers {}", describe_message(name(link, kind), request, attempt)),
+                format!("delivers {}", describe_message(kind.word(), request, attempt)),
                 kind.is_bad(),
             ),
             TraceEvent::Lost { link, request, kind, attempt } => (
                 self.plan.shape.topology.way(link),
-                format!("drops {}", describe_message(name(link, kind), request, attempt)),
+                format!("drops {}", describe_message(kind.word(), request, attempt)),
                 true,
             ),
             TraceEvent::Status { process, status } => (

@@ -194,7 +194,7 @@ impl Simulation {
 /// True if a named transaction of a database, or of the shards of a router, has a `write` statement.
 pub fn transaction_writes(plan: &Plan, node: u16, transaction: u32) -> bool {
     let payload = Payload::Transaction(TransactionCall { transaction, token: 0 });
-    let request = Request::internal(RandomKey::of_request(Entity::named(""), 0, 0));
+    let request = Request::synthetic(RandomKey::of_request(Entity::named(""), 0, 0));
     let database = plan.settings[0].database_settings(&plan.shape, node);
     database.is_some_and(|database| database.changes_data(&request.with_payload(payload)))
 }

@@ -49,7 +49,7 @@ impl Simulation {
             verb: context.verb,
             original: false,
             traced: context.traced,
-            ..Request::internal(context.stream_key)
+            ..Request::synthetic(context.stream_key)
         };
         self.send(Packet { kind: MessageKind::Connect, ..request.packet() });
         if let Some(timeout) = self.settings.routes[route as usize].connect_timeout {

@@ -78,7 +78,7 @@ impl Simulation {
         let id = self.calls.insert(call);
         let attempt = call.attempt;
         let link = route_plan.link(self.shape.processes[process as usize].replica, callee);
-        let request = Request { call: id, traced, link, attempt, ..Request::internal(stream_key) };
+        let request = Request { call: id, traced, link, attempt, ..Request::synthetic(stream_key) };
         self.send(Packet { kind: MessageKind::Ping, ..request.packet() });
         let timeout = Event::TimedOut { call: id, attempt };
         self.schedule_on_local_clock(process, settings.probe.timeout, timeout);

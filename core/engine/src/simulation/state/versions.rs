@@ -161,7 +161,7 @@ mod tests {
         let right = table.with_minimums(SessionVersions::NONE, [(1, 3), (2, 7)]);
         let merged = table.merged(left, right);
         let stream_key = RandomKey::of_request(Entity::named("users"), 0, 0);
-        let request = Request::internal(stream_key).with_payload(Payload::Unlock(9));
+        let request = Request::synthetic(stream_key).with_payload(Payload::Unlock(9));
         let mut packet = request.packet();
         table.pack(&mut packet, merged);
         let Body::Request { tag, value, .. } = packet.body else {

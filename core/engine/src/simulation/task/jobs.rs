@@ -32,7 +32,7 @@ impl Simulation {
         let entity = self.shape.processes[process as usize].entity;
         let stream_key =
             random_key.unwrap_or_else(|| RandomKey::of_request(entity, NO_REQUEST - 1, job_id));
-        let request = Request { key: job_id, ..Request::internal(stream_key) };
+        let request = Request { key: job_id, ..Request::synthetic(stream_key) };
         let mut pool = self.settings.nodes[self.processes[process].node as usize].pool;
         pool.queue = pool.queue.filter(|_| job != Job::Apply);
         let task = Task::new(process, request, job.kind(), stream_key, self.now);

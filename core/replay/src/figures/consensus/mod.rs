@@ -18,7 +18,6 @@ use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::plan::message_names::message_name;
 use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::MessageKind;
@@ -160,7 +159,7 @@ impl Consensus {
             let ends = link_endpoints(moment.plan, processes, flight.link);
             let is_shown = flight.arrives > moment.at && self.messages.len() < MAX_MESSAGES;
             if let Some((from, to)) = ends.filter(|_| is_shown) {
-                let (label, tone) = message_label(moment.plan, flight.link, flight.kind);
+                let (label, tone) = message_label(flight.kind);
                 self.messages.push(Message {
                     from,
                     to,
@@ -226,8 +225,8 @@ pub(super) fn partitioned_pairs(
     pairs
 }
 
-/// The name and tone of a message on a link.
-pub(super) fn message_label(plan: &Plan, link: u32, kind: MessageKind) -> (&'static str, Tone) {
+/// The name and tone of a message.
+pub(super) fn message_label(kind: MessageKind) -> (&'static str, Tone) {
     match kind {
         MessageKind::PreVote => ("PreVote", Tone::Busy),
         MessageKind::Vote => ("RequestVote", Tone::Busy),
@@ -239,7 +238,7 @@ pub(super) fn message_label(plan: &Plan, link: u32, kind: MessageKind) -> (&'sta
         MessageKind::Entries => ("AppendEntries", Tone::Plain),
         MessageKind::Snapshot => ("InstallSnapshot", Tone::Busy),
         MessageKind::Acknowledge => ("ack", Tone::Plain),
-        other => (message_name(&plan.shape, link, other), Tone::Plain),
+        other => (other.word(), Tone::Plain),
     }
 }
 

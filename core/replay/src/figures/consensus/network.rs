@@ -119,7 +119,7 @@ fn add_messages(
         };
         let link = &plan.shape.topology.links[flight.link as usize];
         let ends = [link.from, link.to];
-        let (name, tone) = message_label(plan, flight.link, flight.kind);
+        let (name, tone) = message_label(flight.kind);
         let followed_message = path.and_then(|path| {
             let mut transits = path.transits.iter();
             let transit = transits.find(|transit| {

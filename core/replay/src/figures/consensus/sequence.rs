@@ -320,7 +320,7 @@ impl<'a> BallotDiagram<'a> {
                     format!("The acceptor has promised a ballot above {ballot_label}."),
                 ),
             };
-            let name = message_label(plan, transit.link, transit.kind).0;
+            let name = message_label(transit.kind).0;
             let label = style.label(if labelled_kinds.contains(&transit.kind) { "" } else { name });
             labelled_kinds.push(transit.kind);
             let lanes = transit.ends.map(|end| end - self.store.processes.start);

@@ -44,7 +44,7 @@ impl ProbeId {
         Request {
             link: FIRST_LOOPBACK_LINK + (self.process * 2 + self.kind as u32) * 2,
             attempt: self.number as u16,
-            ..Request::internal(stream_key)
+            ..Request::synthetic(stream_key)
         }
     }
 

@@ -111,7 +111,7 @@ impl Replication {
                 (query.task, Verb::Read, HEAD_KEY, session)
             }
         };
-        let request = Request { verb, key, ..Request::internal(random_key).with_payload(payload) };
+        let request = Request { verb, key, ..Request::synthetic(random_key).with_payload(payload) };
         self.pending.insert(task, purpose);
         self.drive(wal, run, |store, run| store.act(task, &request, run));
     }

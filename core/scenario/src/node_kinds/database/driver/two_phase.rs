@@ -145,7 +145,7 @@ impl DatabaseDriver {
             traced: packet.traced,
             key: command.key,
             verb: Verb::Write,
-            ..Request::internal(packet.fortune)
+            ..Request::synthetic(packet.fortune)
         };
         let transaction = self.begin_transaction(
             TransactionOwner::Branch(branch),
