@@ -25,6 +25,19 @@ impl Simulation {
         Some(self.settings.routes[route as usize].health_check?.check)
     }
 
+    /// True if the caller checks the callee's health, and no listed instance passes.
+    pub(in crate::simulation) fn fails_all_health_checks(&self, process: u32, route: u16) -> bool {
+        let Some((checks, _)) = self.policies.health_and_threshold(&self.settings, process, route)
+        else {
+            return false;
+        };
+        let (first, end) = self.shape.routes[route as usize].endpoints;
+        let unlisted = self.listings.unlisted(&self.shape, route);
+        (first..end).all(|callee| {
+            checks.down().binary_search(&callee).is_ok() || unlisted.binary_search(&callee).is_ok()
+        })
+    }
+
     /// Schedules a starting process's first health check of each callee instance, at a random offset within the interval.
     pub(in crate::simulation) fn start_health_checks(&mut self, process: u32) {
         let shape = Arc::clone(&self.shape);

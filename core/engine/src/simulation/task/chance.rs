@@ -15,8 +15,52 @@ impl Simulation {
     pub(super) fn choose_arm(&self, task: &Task, arms: &[(f64, u16)]) -> u16 {
         let draw = self.rng.draw(self.entity_of(task), Purpose::Branch, task.draw_key());
         let uniform = draw.uniform();
-        let arm = arms.iter().find(|(cumulative_weight, _)| uniform < *cumulative_weight);
-        arm.or(arms.last()).map_or(task.op_index + 1, |arm| arm.1)
+        let index = arms.iter().position(|(cumulative_weight, _)| uniform < *cumulative_weight);
+        let Some(index) = index.or(arms.len().checked_sub(1)) else {
+            return task.op_index + 1;
+        };
+        let start = arms[index].1;
+        if self.is_dead_pool(task, start) {
+            return self.choose_live_pool(task, arms, index, uniform).unwrap_or(start);
+        }
+        start
+    }
+
+    /// True if the arm at `start` is a pool of a load balancer, and the pool's health checks all fail.
+    fn is_dead_pool(&self, task: &Task, start: u16) -> bool {
+        let node = self.processes[task.process].node;
+        if !self.shape.traits[usize::from(node)].forwards {
+            return false;
+        }
+        let route = self.program_of(task).op(start).and_then(|op| op.routes().first());
+        route.is_some_and(|route| self.fails_all_health_checks(task.process, *route))
+    }
+
+    /// Shares the requests that `uniform` has sent to the arm `dead` among the other pools by weight, so that no other request changes its
+    /// pool. Returns `None` if no live pool has a weight.
+    #[cold]
+    fn choose_live_pool(
+        &self,
+        task: &Task,
+        arms: &[(f64, u16)],
+        dead: usize,
+        uniform: f64,
+    ) -> Option<u16> {
+        let lower_bound = |index: usize| index.checked_sub(1).map_or(0.0, |before| arms[before].0);
+        let weight = |index: usize| arms[index].0 - lower_bound(index);
+        let live = (0..arms.len())
+            .filter(|index| weight(*index) > 0.0 && !self.is_dead_pool(task, arms[*index].1));
+        let live_weight: f64 = live.clone().map(weight).sum();
+        let mut remainder = (uniform - lower_bound(dead)) / weight(dead) * live_weight;
+        let mut chosen = None;
+        for index in live {
+            chosen = Some(arms[index].1);
+            remainder -= weight(index);
+            if remainder < 0.0 {
+                break;
+            }
+        }
+        chosen
     }
 
     /// Samples the duration of a `wait` step or a correlated step, scaled by any slowdown fault on the process.
