@@ -209,7 +209,7 @@ fn the_scenarios_cover_every_kind_policy_and_option() {
     let mut policies = keys(policies);
     policies.remove("label");
     assert_eq!(keys(&matrix.data["policies"]), policies);
-    // A service has every shared and lifecycle option except `zone`. Like a label, `external` is meant to change no result.
+    // A service has every shared and lifecycle option except `zone`. `external` changes only the default of `concurrency`.
     let (_, service) = matrix.kinds().find(|(name, _)| *name == "service").expect("a kind");
     let mut options = keys(service);
     options.retain(|key| !["kind", "label", "place", "external", "handlers"].contains(key));

@@ -178,6 +178,7 @@ fn the_baseline_of_an_incident_is_the_fault_free_run() {
 
     // The first election is no steady error rate, so the whole budget of 31,536 s is left.
     scenario["nodes"]["app"] = json!({ "kind": "store", "replication": { "mode": "raft" } });
+    scenario["warm_up"] = json!("0s");
     scenario["faults"][0]["at"] = json!("3s");
     let run = run_summary(&scenario, 1);
     let cost = metric_value(&run, "incident_cost");

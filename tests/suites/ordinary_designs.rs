@@ -2,6 +2,7 @@
 
 mod balancing;
 mod caches;
+mod defaults;
 mod metrics;
 mod properties;
 mod zones;

@@ -92,10 +92,10 @@ const MODES: [(&str, &str, u32); 30] = [
         r#"{ "mode": "leader-follower", "replicas": 3, "acknowledge": "sync", "fencing": true, "heartbeat": "20ms", "timeout": "100ms" }"#,
         1,
     ),
-    ("leaders, last write wins", r#"{ "mode": "multi-leader", "replicas": 3 }"#, 1),
+    ("leaders, last write wins", r#"{ "mode": "multi-leader", "lag": "0s", "replicas": 3 }"#, 1),
     (
         "leaders, siblings",
-        r#"{ "mode": "multi-leader", "replicas": 3, "conflicts": "siblings", "causal": true }"#,
+        r#"{ "mode": "multi-leader", "lag": "0s", "replicas": 3, "conflicts": "siblings", "causal": true }"#,
         1,
     ),
     ("paxos", r#"{ "mode": "paxos", "replicas": 3 }"#, 3),
@@ -128,7 +128,7 @@ const MODES: [(&str, &str, u32); 30] = [
     ),
     (
         "leaders, sessions",
-        r#"{ "mode": "multi-leader", "replicas": 3, "sessions": true, "wait": "250ms", "exchange": "100ms" }"#,
+        r#"{ "mode": "multi-leader", "lag": "0s", "replicas": 3, "sessions": true, "wait": "250ms", "exchange": "100ms" }"#,
         1,
     ),
     ("multi-paxos, causal", r#"{ "mode": "multi-paxos", "replicas": 3, "reads": "causal" }"#, 3),
@@ -139,12 +139,12 @@ const MODES: [(&str, &str, u32); 30] = [
     ),
     (
         "leaders, counters",
-        r#"{ "mode": "multi-leader", "replicas": 3, "data": "counter", "conflicts": "crdt", "exchange": "100ms" }"#,
+        r#"{ "mode": "multi-leader", "lag": "0s", "replicas": 3, "data": "counter", "conflicts": "crdt", "exchange": "100ms" }"#,
         1,
     ),
     (
         "leaders, sets",
-        r#"{ "mode": "multi-leader", "replicas": 3, "data": "set", "conflicts": "crdt", "exchange": "100ms" }"#,
+        r#"{ "mode": "multi-leader", "lag": "0s", "replicas": 3, "data": "set", "conflicts": "crdt", "exchange": "100ms" }"#,
         1,
     ),
     ("fsync, keys", r#"{ "mode": "single", "idempotency": {} }"#, 3),
@@ -155,7 +155,7 @@ const MODES: [(&str, &str, u32); 30] = [
     ),
     (
         "leaders, dependencies",
-        r#"{ "mode": "multi-leader", "replicas": 3, "dependencies": true, "wait": "250ms", "exchange": "100ms" }"#,
+        r#"{ "mode": "multi-leader", "lag": "0s", "replicas": 3, "dependencies": true, "wait": "250ms", "exchange": "100ms" }"#,
         1,
     ),
     (

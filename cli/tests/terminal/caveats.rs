@@ -8,6 +8,7 @@ use crate::harness::{CliOutput, netsplit, run_with_stdin, write_temp_file};
 
 const SERVICE_NODES: &str = "app: { kind: service, handlers: { any: [{ work: 5ms }] } }";
 const SAGA_NODES: &str = "app: { kind: orchestrator, steps: [{ debit: a }, { credit: b }] }, a: { kind: participant }, b: { kind: participant }";
+const TWO_REGIONS: &str = "app: { kind: service, zones: [eu/a], handlers: { any: [{ async: [audit] }] } }, audit: { kind: service, zones: [us/a] }";
 const QUORUM_NODES: &str = "app: { kind: store, zones: [home/a, home/b, home/c, us/a, us/b, us/c], replication: { mode: quorum, replicas: 6, read: 2, write: 2, local: true } }";
 
 /// Builds a scenario in which `users` sends 40 requests per second to `app` for 20 s.
@@ -32,15 +33,8 @@ fn caveat_messages(run: &Value, code: &str) -> String {
 
 #[test]
 fn the_suggested_setting_fixes_the_slo() {
-    let queue_nodes = "app: { kind: service, handlers: { any: [{ publish: jobs, to: bus }] } }, bus: { kind: broker, topics: { jobs: { to: [worker], delivery: queue } } }, \
-        worker: { kind: service, threads: 16, handlers: { any: [{ work: 300ms }] } }";
     for (nodes, extra_yaml, key) in [
-        (
-            "app: { kind: store, replication: { mode: raft, election_timeout: 1s } }",
-            "slos: [error rate ≤ 1%]",
-            "warm_up",
-        ),
-        ("app: { kind: store, zones: [eu/a] }", "slos: [p99 < 30ms]", "zone"),
+        (TWO_REGIONS, "slos: [p99 < 30ms]", "zone"),
         (QUORUM_NODES, "slos: [p99 < 30ms]", "balance"),
         (
             QUORUM_NODES,
@@ -52,7 +46,6 @@ fn the_suggested_setting_fixes_the_slo() {
             "slos: [availability >= 99%]\ncalls: { users->app: { timeout: 1s, hedge: { after: 20ms } } }\nfaults: [{ fault: pause, target: app/2, at: 4s, duration: 8s }]",
             "budget",
         ),
-        (queue_nodes, "slos: [backlog < 50]", "partitions"),
         (
             "app: { kind: store, replication: { mode: quorum, read: 1, write: 1 } }",
             "slos: [availability >= 99.5%]\ncalls: { users->app: { retry: { attempts: 3 } } }\nfaults: [{ fault: crash, target: app/1, at: 2s }, { fault: crash, target: app/2, at: 2s }]",
@@ -170,8 +163,11 @@ fn the_unset_default_notice_follows_the_main_cause() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_study_prints_the_caveats_that_need_a_run() {
+    let nodes = SAGA_NODES
+        .replace("steps", "zone: eu/a, steps")
+        .replace("b: { kind: participant", "b: { zone: us/a, kind: participant");
     let text =
-        scenario_yaml(&SAGA_NODES.replace("steps", "zone: eu/a, steps"), "slos: [p50 < 30ms]");
+        scenario_yaml(&nodes, "slos: [p50 < 30ms]").replace("loop:", "mix: { reads: 80% }, loop:");
     for command in [
         "compare - --with global.load=2 --seeds 2",
         "sweep - --over global.load=1,2 --seeds 1",
@@ -202,11 +198,13 @@ fn a_run_without_slos_names_the_cause_of_its_failures_and_its_window() {
 }
 
 #[test]
-fn an_slo_is_inconclusive_until_its_fault_is_measured() {
+fn an_slo_is_inconclusive_until_its_test_has_run() {
+    let with_reads = scenario_yaml(SAGA_NODES, "").replace("loop:", "mix: { reads: 100% }, loop:");
     let scenario_with_fault = |keys: &str| {
         scenario_yaml(SERVICE_NODES, &format!("warm_up: 3s\nfaults: [{{ target: app, {keys} }}]"))
     };
     for (text, warning, fix) in [
+        (with_reads, "No request ran the steps", "workload.users.mix.reads=0%"),
         (
             scenario_with_fault("fault: outages, at: 0s, mttf: 1h, mttr: 1s"),
             "drew no outage",

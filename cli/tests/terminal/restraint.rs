@@ -51,8 +51,8 @@ fn an_only_instance_gets_a_replica_unless_it_is_external() {
 }
 
 #[test]
-fn an_external_node_changes_no_result_and_gets_no_advice() {
-    let [own, external] = ["", "external: true,"].map(|keys| design(&shop(keys), ""));
+fn an_external_node_with_a_thread_limit_changes_no_result_and_gets_no_advice() {
+    let [own, external] = ["", "external: true, threads: 16,"].map(|keys| design(&shop(keys), ""));
     let summary = |text: &str| {
         run_with_stdin(&["run", "-", "--json"], text.as_bytes()).json()["summary"].take()
     };
@@ -166,7 +166,7 @@ fn dead_letters_get_more_deliveries_and_never_fewer() {
         let nodes = [
             service("app", "", "{ publish: mails, to: queue }"),
             format!(
-                "queue: {{ kind: broker, topics: {{ mails: {{ to: [mailer], delivery: queue, max_deliveries: {limit} }} }} }}"
+                "queue: {{ kind: broker, topics: {{ mails: {{ to: [mailer], delivery: queue, partitions: 8, max_deliveries: {limit} }} }} }}"
             ),
             service("mailer", "", &format!("{{ fail: {{ '503': {failures} }} }}")),
         ];
@@ -233,7 +233,7 @@ fn lint_tries_the_usual_forms_of_a_remedy_before_it_advises_against_it() {
 fn a_consumer_gets_a_second_replica_and_its_broker_a_retry() {
     let nodes = [
         service("app", "", "{ publish: jobs, to: queue }"),
-        "queue: { kind: broker, topics: { jobs: { to: [worker], delivery: queue } } }".to_owned(),
+        "queue: { kind: broker, topics: { jobs: { to: [worker], delivery: queue, partitions: 8 } } }".to_owned(),
         service("worker", "", "{ work: 5ms }"),
     ];
     let rest = fault("crash", "worker").replace("availability >= 99%", "event_p99 <= 500ms");

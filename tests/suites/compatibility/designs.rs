@@ -32,6 +32,31 @@ const PRESENTATION: [&str; 12] = [
     "immune_to",
 ];
 
+/// The first engine in which asynchronous replicas lag by default.
+const FIRST_ENGINE_WITH_LAG: u32 = 10;
+
+/// Writes the lag that earlier engines gave to asynchronous replication without one, also in the options of controls.
+fn state_zero_lag(value: &mut Value) {
+    let is_async = value["mode"] == "multi-leader"
+        || value["mode"] == "leader-follower"
+            && value.get("acknowledge").is_none_or(|mode| mode == "async");
+    match value {
+        Value::Object(keys) if is_async => drop(keys.entry("lag").or_insert_with(|| json!("0s"))),
+        Value::Object(keys) => keys.values_mut().for_each(state_zero_lag),
+        Value::Array(items) => items.iter_mut().for_each(state_zero_lag),
+        _ => {}
+    }
+}
+
+/// A released lab as its own engine read it.
+fn as_released(lab: &Document, engine: u32) -> Document {
+    let mut value = lab.value().clone();
+    if engine < FIRST_ENGINE_WITH_LAG {
+        state_zero_lag(&mut value);
+    }
+    Document::from_value(value).expect("a lab is valid")
+}
+
 /// Everything in a scenario that decides its results, with the defaults written out.
 fn design(document: &Document) -> Value {
     let mut json = document.scenario().expect("a lab is valid").write();
@@ -88,7 +113,8 @@ fn released_labs_keep_their_designs_steps_and_controls() {
             let engine =
                 if is_retuned { release.engine_version } else { release::current_engine() };
             let current = Link::follow(&format!("?lab={}&e={engine}", lab.id)).unwrap().document;
-            let parts = changed_parts(&lab.document, &current).join(", ");
+            let released = as_released(&lab.document, release.engine_version);
+            let parts = changed_parts(&released, &current).join(", ");
             assert!(
                 parts.is_empty(),
                 "{} differs from release {} in {parts}. Undo that, unless a corrected result breaks the lesson; then see CONTRIBUTING.md.",

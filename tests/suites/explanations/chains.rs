@@ -89,6 +89,7 @@ fn a_leader_that_fences_itself_is_not_a_slow_failover() {
         json!({ "mode": "leader-follower", "replicas": 3, "timeout": "1s", "fencing": true });
     let store = json!({ "kind": "store", "zones": ["eu/a", "eu/b", "eu/c", "eu/monitor"], "replication": replication });
     let mut scenario = calling(&store, &json!({ "timeout": "1s" }));
+    scenario["nodes"]["users"]["zone"] = json!("home/a");
     scenario["faults"] = crashes(&["zone:eu/monitor"], "process");
     assert_explains(&scenario, "availability", "The leader of target fences itself");
 }

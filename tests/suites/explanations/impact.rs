@@ -131,7 +131,10 @@ fn an_incident_is_not_blamed_for_the_usual_failures() {
 #[test]
 fn dropped_work_is_stated_without_an_incident_and_equals_its_metric() {
     let failing = json!([{ "fail": { "503": "100%" } }]);
-    let scenario = broker_design(json!({ "delivery": "queue", "max_deliveries": 2 }), &failing);
+    let scenario = broker_design(
+        json!({ "delivery": "queue", "partitions": 8, "max_deliveries": 2 }),
+        &failing,
+    );
     let run = labs::run(&document(&scenario), 1);
     let count = run
         .summary

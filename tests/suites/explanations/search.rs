@@ -117,7 +117,8 @@ fn generated_faults_target_the_callee_and_call_of_every_step_kind() {
 
 #[test]
 fn a_replica_that_is_down_at_the_end_does_not_fail_convergence() {
-    let mut scenario = store_scenario(&json!({ "mode": "multi-leader", "replicas": 3 }));
+    let mut scenario =
+        store_scenario(&json!({ "mode": "multi-leader", "lag": "0s", "replicas": 3 }));
     scenario["duration"] = json!("30s");
     let search = run_search(&scenario, 60, (1, 1), Some("converges"));
     assert_eq!(

@@ -20,7 +20,7 @@ followers that are cut off:
     <<: &short { v: 1, duration: 4s, warm_up: 0s, cool_down: 1s, workload: *sessions }
     nodes:
       users: *client
-      db: { kind: store, replication: { mode: leader-follower, reads: any, timeout: 10s } }
+      db: { kind: store, replication: { mode: leader-follower, lag: 0s, reads: any, timeout: 10s } }
     faults: [{ fault: cut, from: [db/1], to: [db/2, db/3], at: 2s, duration: 1s }]
     slos: &fresh [read-your-writes, monotonic-reads]
 
@@ -123,7 +123,7 @@ leaders that stay apart:
   design:
     <<: *short
     duration: 6s
-    nodes: { users: *client, db: { kind: store, replication: { mode: multi-leader, exchange: 500ms } } }
+    nodes: { users: *client, db: { kind: store, replication: { mode: multi-leader, lag: 0s, exchange: 500ms } } }
     faults: [{ fault: cut, from: [db/3], to: [db/1, db/2], at: 1500ms }]
     slos: [converges]
 
@@ -131,7 +131,7 @@ a write that overtakes its cause:
   fix: { nodes.db.replication.causal: true }
   design:
     <<: *short
-    nodes: { users: *client, db: { kind: store, replication: { mode: multi-leader, causal: false } } }
+    nodes: { users: *client, db: { kind: store, replication: { mode: multi-leader, lag: 0s, causal: false } } }
     faults: [{ fault: latency, from: [db/1], to: [db/3], add: 300ms, at: 1500ms, duration: 1s }]
     slos: [causal]
 

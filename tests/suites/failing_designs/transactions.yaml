@@ -212,7 +212,7 @@ a queue with a short visibility timeout:
     <<: *short
     nodes:
       <<: *publisher
-      bus: { kind: broker, topics: { saved: { to: [sink], delivery: queue } } }
+      bus: { kind: broker, topics: { saved: { to: [sink], delivery: queue, partitions: 8 } } }
       sink: { kind: service, handlers: { any: [{ work: exp(200ms) }] } }
     calls: &impatient { bus->sink: { timeout: 300ms } }
     slos: [no-event-twice, exactly-once, events-in-order]

@@ -101,7 +101,8 @@ fn followers_show_their_timers_unless_these_would_flicker() {
 #[test]
 fn last_write_wins_draws_no_version_vectors() {
     for (conflicts, has_vectors) in [("last-write-wins", false), ("siblings", true)] {
-        let store = json!({ "mode": "multi-leader", "replicas": 2, "conflicts": conflicts });
+        let store =
+            json!({ "mode": "multi-leader", "lag": "0s", "replicas": 2, "conflicts": conflicts });
         let (_, replay) = run_store(&store, "50ms", "0%", &json!([]));
         let bars = &drawing_at(&replay, "replicas", 2.0).lanes[0].bars;
         assert_eq!(bars[0].label.text.contains('['), has_vectors, "{bars:?}");
@@ -110,7 +111,7 @@ fn last_write_wins_draws_no_version_vectors() {
 
 #[test]
 fn the_value_that_wins_a_conflict_is_one_valid_bar() {
-    let store = json!({ "mode": "multi-leader", "replicas": 2, "conflicts": "last-write-wins" });
+    let store = json!({ "mode": "multi-leader", "lag": "0s", "replicas": 2, "conflicts": "last-write-wins" });
     let drawings = still_frames(&run_store(&store, "50ms", "0%", &json!([])), "replicas");
     assert!(drawings.iter().any(|drawing| drawing.callout.style == Style::Bad));
     for lane in drawings.iter().flat_map(|drawing| &drawing.lanes) {

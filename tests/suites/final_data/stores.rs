@@ -34,7 +34,7 @@ const REPLICATION_MODES: [&str; 11] = [
     r#"{ "mode": "paxos" }"#,
     r#"{ "mode": "quorum", "write": 2, "read": 2 }"#,
     r#"{ "mode": "quorum", "write": 1, "read": 2, "anti_entropy": "200ms" }"#,
-    r#"{ "mode": "multi-leader", "exchange": "200ms" }"#,
+    r#"{ "mode": "multi-leader", "lag": "0s", "exchange": "200ms" }"#,
 ];
 
 fn random_store_scenario(seed: u32) -> Value {

@@ -311,7 +311,7 @@ fn a_custom_design_opens_on_its_failing_slo() {
     let worker = |handler: &str| json!({ "kind": "service", "threads": 2, "handlers": { handler: [{ "work": "200ms" }] } });
     let pipeline = json!({
         "front": { "kind": "service", "handlers": { "any": [{ "publish": "jobs", "to": "bus" }] } },
-        "bus": { "kind": "broker", "topics": { "jobs": { "to": ["worker"], "delivery": "queue" } } },
+        "bus": { "kind": "broker", "topics": { "jobs": { "to": ["worker"], "delivery": "queue", "parallel": 8 } } },
         "worker": worker("jobs"),
     });
     for (document, metric, figure, setting) in [

@@ -220,6 +220,7 @@ impl Runtime for InnerRuntime<'_> {
         defers_fsync() -> bool;
         version_seen(task: TaskId) -> u64;
         job_threads(job: Job) -> u32;
+        callee_threads(route: u16) -> Option<u32>;
         now() -> Instant;
         work(key: DrawKey, sampler: &Sampler) -> Span;
         errs(key: DrawKey) -> bool;

@@ -302,6 +302,9 @@ pub trait Runtime {
     /// The simulation-wide table of the sequence numbers of published events, from which consumers restore the order of events.
     fn sequences(&mut self) -> &mut Sequences;
 
+    /// The threads of the instances that a route can now reach, counting at least one instance; `None` if they are unlimited.
+    fn callee_threads(&self, route: u16) -> Option<u32>;
+
     /// Releases the thread of a waiting task. The task continues without a thread.
     fn park(&mut self, task: TaskId);
 

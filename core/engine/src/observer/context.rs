@@ -72,6 +72,7 @@ impl<'a> EvaluationContext<'a> {
     /// In a truncated run the window ends earlier still, to exclude the last requests, whose outcomes are unknown.
     pub fn window(&self) -> (Instant, Instant) {
         let (from, to) = self.plan.window;
+        let from = from.max(self.recording.measured_from);
         let to = to.min(self.recording.end).min(self.known_until);
         (from, to.max(from))
     }

@@ -74,6 +74,8 @@ pub struct Plan {
     pub duration: Span,
     /// The measurement window. A request is measured if its intended arrival time falls inside.
     pub window: (Instant, Instant),
+    /// The nodes whose first election postpones the start of `window`; see [`crate::recording::Recording::measured_from`].
+    pub awaited_leaders: Vec<u16>,
     /// The scenario's objectives (SLOs), each with its source text.
     pub goals: Vec<(String, Slo)>,
     /// The width of a time series bin.

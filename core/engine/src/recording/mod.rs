@@ -63,6 +63,8 @@ pub struct Recording {
     pub seed: Option<Seed>,
     /// When the run ended.
     pub end: Instant,
+    /// When the last of the plan's `awaited_leaders` was elected, if the measurement window starts there; otherwise zero.
+    pub measured_from: Instant,
     /// The limit that truncated the run, if any.
     pub truncated: Option<Budget>,
     /// Number of simulated events.

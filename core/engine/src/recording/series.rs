@@ -157,6 +157,11 @@ impl BinCursor {
         bins
     }
 
+    /// A cursor on the first of the same bins, for another window.
+    pub(super) fn with_window(&self, window: (Instant, Instant)) -> Self {
+        Self::new(self.width, self.last_index + 1, window)
+    }
+
     /// Returns the index of the bin that contains `now`. Time must not go backwards between calls.
     #[inline]
     pub(super) fn seek(&mut self, now: Instant) -> usize {

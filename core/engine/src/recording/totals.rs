@@ -128,6 +128,19 @@ impl RequestTotals {
         }
     }
 
+    /// Starts the measurement window of a sampled run again at `now`, without the requests so far.
+    pub(super) fn restart_window(&mut self, now: Instant) {
+        self.window.0 = now;
+        for totals in &mut self.types {
+            totals.successes = LatencySet::new(true);
+            totals.failures = LatencySet::new(true);
+            totals.fallbacks = 0;
+        }
+        self.seconds.clear();
+        self.before_faults = BeforeFaults::default();
+        self.closed_loop = LatencySet::new(true);
+    }
+
     #[inline]
     fn bin_of(&self, at: Instant) -> usize {
         ((at.0 / self.bin_width.0) as usize).min(self.offered.len() - 1)

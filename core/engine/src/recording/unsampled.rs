@@ -30,7 +30,7 @@ pub(super) struct SampledRequests {
     kinds: Vec<RequestKind>,
     /// The length at which `kinds` is pruned next.
     max_kinds: usize,
-    totals: RequestTotals,
+    pub(super) totals: RequestTotals,
 }
 
 impl SampledRequests {

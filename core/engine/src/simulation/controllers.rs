@@ -124,7 +124,7 @@ fn sample_autoscaler_metric(run: &mut Simulation, index: u32) {
         }
     } else {
         let node = &run.settings.nodes[deployment.node as usize];
-        let threads = f64::from(node.pool.slots.unwrap_or(1));
+        let threads = node.pool.slots.map_or(f64::INFINITY, f64::from);
         let requested_cpu_secs = node.cpu.map_or(threads, |cpu| cpu.request) * period.as_secs();
         let processes = plan.shape.topology.nodes[deployment.node as usize].processes();
         let cpu_times: &Vec<_> = &processes.map(|process| run.cpu_time(process)).collect();

@@ -246,6 +246,15 @@ impl Runtime for DriverRuntime<'_> {
         &mut self.simulation.event_sequences
     }
 
+    fn callee_threads(&self, route: u16) -> Option<u32> {
+        let Simulation { shape, settings, listings, .. } = &*self.simulation;
+        let plan = &shape.routes[usize::from(route)];
+        let (first, end) = plan.endpoints;
+        let instances = end - first - listings.unlisted(shape, route).len() as u32;
+        let threads = settings.nodes[usize::from(plan.to)].pool.slots?;
+        Some(threads.saturating_mul(instances.max(1)))
+    }
+
     fn park(&mut self, task: TaskId) {
         self.simulation.park(task);
     }

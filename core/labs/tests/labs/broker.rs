@@ -60,7 +60,7 @@ fn events_are_delivered_once_and_in_order() {
 #[test]
 fn a_subscriber_crash_loses_events_only_with_at_most_once_delivery() {
     let run_with_crash = |acknowledge: &str| {
-        let topic = json!({ "acknowledge": acknowledge, "delivery": "queue" });
+        let topic = json!({ "acknowledge": acknowledge, "delivery": "queue", "parallel": 8 });
         run_checked(&broker_scenario(&topic, "disk", &crash_fault("worker")))
     };
     let at_most_once = run_with_crash("before");
@@ -133,7 +133,11 @@ fn a_poison_message_is_dead_lettered() {
 
 #[test]
 fn a_queue_may_reorder_events() {
-    let run = run_checked(&broker_scenario(&json!({ "delivery": "queue" }), "disk", &json!([])));
+    let run = run_checked(&broker_scenario(
+        &json!({ "delivery": "queue", "parallel": 8 }),
+        "disk",
+        &json!([]),
+    ));
     assert!(!verdict_passed(&run, "events-in-order"));
 }
 

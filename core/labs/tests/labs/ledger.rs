@@ -13,7 +13,8 @@ use crate::measured::{metric_value, verdict, verdict_passed};
 
 /// Payment and inventory both consume orders, and each releases its reservation if the other rejects the order.
 fn ledger_scenario(rule: &str, faults: &Value) -> Document {
-    let topic = |to: &[&str]| json!({ "to": to, "delivery": "queue", "pause": "1s" });
+    let topic =
+        |to: &[&str]| json!({ "to": to, "delivery": "queue", "parallel": 8, "pause": "1s" });
     let ledger = |release_topic: &str, topics: [&str; 3]| {
         json!({
             "kind": "ledger", "takes": "created", "returns": [release_topic], "rule": rule, "refuse": "20%",

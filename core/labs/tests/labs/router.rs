@@ -19,7 +19,7 @@ fn sharded_scenario(changes: &[(&str, Value)]) -> Document {
         "v": 1, "duration": "12s", "warm_up": "0s", "cool_down": "1s",
         "requests": { "look": { "keys": 600 }, "buy": { "does": "write", "keys": 600 }, "search": { "keys": 600 } },
         "nodes": {
-            "users": { "kind": "client" },
+            "users": { "kind": "client", "zone": "home/a" },
             "router": {
                 "kind": "router", "keys": 600, "pace": "200/s", "active": 3,
                 "shards": ["one", "two", "three", "four"], "everywhere": ["search"]

@@ -8,7 +8,7 @@ use crate::measured::{metric_value, verdict_passed};
 
 /// Runs reads and writes against a store whose replicas are 20 ms apart.
 fn run_store(replication: &Value, faults: &Value) -> Run {
-    let mut mode = json!({ "mode": "leader-follower" });
+    let mut mode = json!({ "mode": "leader-follower", "lag": "0s" });
     for (name, value) in replication.as_object().into_iter().flatten() {
         mode[name] = value.clone();
     }

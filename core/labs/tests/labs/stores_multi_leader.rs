@@ -11,7 +11,7 @@ use crate::measured::{metric_value, verdict, verdict_passed};
 
 /// Runs reads and writes of a few keys against replicas that are 20 ms apart.
 fn run_store(replication: &Value, faults: &Value) -> Run {
-    let mut mode = json!({ "mode": "multi-leader" });
+    let mut mode = json!({ "mode": "multi-leader", "lag": "0s" });
     for (name, value) in replication.as_object().into_iter().flatten() {
         mode[name] = value.clone();
     }

@@ -228,6 +228,13 @@ impl Subscription {
         self.settings = SubscriptionSettings { order, parallel, ..settings };
     }
 
+    /// Changes a queue's limit on unacknowledged events, from the next input on. The partitions of a log stay as they are.
+    pub fn set_max_in_flight(&mut self, limit: u32) {
+        if self.settings.order == DeliveryOrder::Free {
+            self.settings.parallel = limit;
+        }
+    }
+
     /// The IDs of the outstanding events (queued, in flight or awaiting redelivery), in ascending order.
     pub fn open(&self) -> impl Iterator<Item = u32> {
         self.outstanding_events.keys().copied()

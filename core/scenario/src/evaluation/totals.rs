@@ -14,8 +14,7 @@ use super::requests::is_between_replicas;
 
 /// A summary of each node over the measured window.
 pub(crate) fn node_summaries(facts: &EvaluationContext<'_>) -> Vec<NodeSummary> {
-    let (from, to) = facts.plan.window;
-    let range = (from, to.min(facts.recording.end));
+    let range = (facts.window().0, facts.plan.window.1.min(facts.recording.end));
     let nodes = facts.plan.shape.topology.nodes.iter();
     let rows = nodes.zip(&facts.recording.windows).enumerate();
     rows.map(|(index, (node, window))| {

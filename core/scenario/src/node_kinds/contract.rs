@@ -490,8 +490,12 @@ pub trait NodeKind: SharedFields {
 }
 
 /// Formats a thread count for a node's subtitle: `1 thread`, `8 threads`.
-pub(crate) fn slots(count: u32) -> String {
-    format!("{count} thread{}", if count == 1 { "" } else { "s" })
+pub(crate) fn slots(limit: Option<u32>) -> String {
+    match limit {
+        None => "no thread limit".to_owned(),
+        Some(1) => "1 thread".to_owned(),
+        Some(count) => format!("{count} threads"),
+    }
 }
 
 /// Kinds of messages between a caller and a callee.
@@ -504,9 +508,9 @@ const CALL_MESSAGES: &[MessageKind] = &[
 ];
 
 /// The settings of a pool with `slots` threads. A `queue` of `None` is unbounded.
-pub(crate) fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings {
+pub(crate) fn pool(slots: Option<u32>, queue: Option<u32>, queueing: &Queueing) -> PoolSettings {
     PoolSettings {
-        slots: Some(slots),
+        slots,
         queue,
         order: match queueing.order {
             QueueOrder::Fifo => traffic::QueueDiscipline::Fifo,

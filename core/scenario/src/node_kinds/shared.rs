@@ -22,8 +22,8 @@ pub trait SharedFields {
 
 impl SharedFields for super::client::params::Client {}
 
-/// The zone of a node that does not specify one.
-pub(crate) const DEFAULT_ZONE: &str = "home/a";
+/// The zone of a node that does not specify one, unless the scenario names exactly one region.
+pub const DEFAULT_ZONE: &str = "home/a";
 
 /// Declares the parameters of a node kind like `declare!`, followed by a `shared` block with any of these lines:
 ///
@@ -50,8 +50,8 @@ macro_rules! node {
         netsplit_base::params::declare! {
             $($about)* pub struct $name {
                 $($fields)*
-                /// Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes
-                /// no result.
+                /// Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has
+                /// no thread limit unless `threads` is set.
                 external: bool = false, @fixed;
                 $($advanced)*
             }
@@ -71,7 +71,7 @@ macro_rules! node {
         node!(@add $about $name [$($fields)*
             /// Threads per instance: the maximum number of requests that one instance processes concurrently.
             $(#[doc = $more])*
-            concurrency: u32 = $default, in 1.0..=100_000.0;
+            concurrency: Option<u32> = Some($default), in 1.0..=100_000.0;
             /// Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted.
             queue: Option<u32> = None, in 0.0..=10_000_000.0;
             /// How requests that wait for a thread are ordered (queue discipline) and dropped (load shedding).
@@ -98,14 +98,14 @@ macro_rules! node {
     (@add $about:tt $name:ident [$($fields:tt)*] $methods:tt $(#[doc = $more:literal])* zones; $($rest:tt)*) => {
         node!(@add $about $name [$($fields)*
             /// The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones
-            /// round-robin.
+            /// round-robin. If the scenario names only one region, the default is the zone `a` of that region.
             $(#[doc = $more])*
             zones: Vec<String> = vec![$crate::node_kinds::shared::DEFAULT_ZONE.to_owned()], @fixed;
         ] $methods $($rest)*);
     };
     (@add $about:tt $name:ident [$($fields:tt)*] [$($methods:tt)*] $(#[doc = $more:literal])* zone; $($rest:tt)*) => {
         node!(@add $about $name [$($fields)*
-            /// The availability zone in which all instances of this node run, written `region/zone`.
+            /// The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region.
             zone: String = $crate::node_kinds::shared::DEFAULT_ZONE.to_owned(), @fixed;
             /// Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones
             /// round-robin.

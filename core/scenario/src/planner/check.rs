@@ -4,6 +4,7 @@ use std::cell::LazyCell;
 use std::ops::Deref;
 
 use netsplit_base::params::{Field, Issues, Path, is_name, shorten, unknown};
+use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::calls;
@@ -73,7 +74,7 @@ fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
 }
 
 fn check_window(scenario: &Scenario, issues: &mut Issues) {
-    let unmeasured_time = scenario.warm_up + scenario.cool_down;
+    let unmeasured_time = scenario.warm_up.unwrap_or(Span::ZERO) + scenario.cool_down;
     if unmeasured_time >= scenario.duration {
         let problem = format!(
             "expected a duration longer than warm-up and cool-down together ({unmeasured_time}), found {}",

@@ -35,11 +35,14 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::plan::{Assumptions, Catalogue, Plan, RunLimits, Shape, Source, Tracing};
+use netsplit_engine::driver::Leadership;
+use netsplit_engine::plan::{
+    Assumptions, Catalogue, Plan, RunLimits, Settings, Shape, Source, Tracing,
+};
 
 use crate::node_kinds;
 use crate::node_kinds::contract::Tables;
-use crate::scenario::Scenario;
+use crate::scenario::{Kind, Scenario};
 
 /// A run with at most this many expected events is traced in full.
 const FULL_TRACE_EVENTS: f64 = 400_000.0;
@@ -80,6 +83,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
         tracing: tracing_settings(scenario.duration, expected.events),
         expected,
         services: node_kinds::service::effects::resolve(scenario, &shape.topics),
+        awaited_leaders: awaited_leaders(scenario, &shape, &settings[0]),
         shape: Arc::new(shape),
         settings,
         deployments: deployments::resolve(scenario, &resolved_faults.faults),
@@ -87,7 +91,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
         changes: resolved_faults.changes,
         duration: scenario.duration,
         window: (
-            Instant::ZERO + scenario.warm_up,
+            Instant::ZERO + scenario.warm_up.unwrap_or(Span::ZERO),
             Instant(end.0.saturating_sub(scenario.cool_down.0)),
         ),
         goals,
@@ -115,6 +119,25 @@ pub(crate) fn checked_shape(scenario: &Scenario) -> Result<Shape, Issues> {
     deployments::check(scenario, &mut issues);
     issues.or(())?;
     layout::build_shape(scenario)
+}
+
+/// The nodes that elect their first leader during the run, unless the scenario sets the warm-up itself.
+fn awaited_leaders(scenario: &Scenario, shape: &Shape, settings: &Settings) -> Vec<u16> {
+    let mut awaited = Vec::new();
+    for (index, node) in scenario.nodes.values().enumerate() {
+        let machine = settings.nodes[index].machine.as_ref();
+        let elects = match machine.and_then(|machine| machine.leadership()) {
+            Some(leadership) => leadership != Leadership::Appointed,
+            None => {
+                matches!(node.kind, Kind::Orchestrator(_))
+                    && shape.topology.nodes[index].members() > 1
+            }
+        };
+        if elects && scenario.warm_up.is_none() {
+            awaited.push(index as u16);
+        }
+    }
+    awaited
 }
 
 /// The width of a time bin: the smallest of 1, 2, 5, 10, 20... nanoseconds that divides the run into at most `MAX_BINS` bins.

@@ -16,7 +16,6 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{
     DeploymentChange, HealthChange, Observed, Outcome, ReplicaRole, StartupChange,
 };
-use netsplit_machines::replication::leader_follower::{AckMode, LeaderFollowerSettings};
 use netsplit_machines::traffic::Strategy;
 
 use crate::node_kinds::{database, delivers_to_group, guards_minimum_isr, limits_poll_interval};
@@ -121,7 +120,7 @@ const CALL_LIMITS: [CallLimit; 14] = [
     ),
 ];
 
-const NODE_LIMITS: [NodeLimit; 23] = [
+const NODE_LIMITS: [NodeLimit; 22] = [
     (
         stores::reads_every_replica,
         "each read goes to all replicas, whereas Cassandra asks only the read quorum, so its reads need less capacity but wait for a slow or dead replica; set `replication.read_all_replicas` to false",
@@ -145,10 +144,6 @@ const NODE_LIMITS: [NodeLimit; 23] = [
     (
         stores::has_random_leader_region,
         "the seed decides which region has the leader, and so the latency; set `replication.first_leader`",
-    ),
-    (
-        fails_over_without_lag,
-        "the leader sends each write at once, whereas real asynchronous replication falls behind, so a real failover can lose acknowledged writes; set `replication.lag`",
     ),
     (
         has_cdc_failover,
@@ -432,12 +427,6 @@ fn has_cdc_failover(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let leadership = settings.machine.as_ref().and_then(|machine| machine.leadership());
     database::has_cdc(settings)
         && leadership == Some(Leadership::Appointed)
-        && has_observed(plan, recording, node, is_promotion)
-}
-
-fn fails_over_without_lag(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let mode = plan.settings[0].nodes[node].machine_as::<LeaderFollowerSettings>();
-    mode.is_some_and(|mode| mode.acknowledge == AckMode::Async && mode.lag == Span::ZERO)
         && has_observed(plan, recording, node, is_promotion)
 }
 

@@ -6,7 +6,8 @@ use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
 use serde_json::Value;
 
 use super::{
-    Scenario, challenge, fault, introduction, positions, question, recorded, unknown_keys,
+    Scenario, challenge, dependent_defaults, fault, introduction, positions, question, recorded,
+    unknown_keys,
 };
 
 impl Field for Scenario {
@@ -16,7 +17,10 @@ impl Field for Scenario {
         let mut completed_value = Cow::Borrowed(value);
         fault::set_default_restart_order(&mut completed_value);
         let mut object = Object::open(&completed_value, path, issues)?;
-        let scenario = Self::read_fields(&mut object, issues);
+        let mut scenario = Self::read_fields(&mut object, issues);
+        if let Some(scenario) = &mut scenario {
+            dependent_defaults::apply(scenario, value);
+        }
         introduction::check(&mut object, value, path, issues);
         positions::check(&mut object, &value["nodes"], path, issues);
         challenge::check_section(&mut object, value, scenario.as_ref(), path, issues);

@@ -49,7 +49,8 @@ const NONE_LABELS: &[(&str, &[&str], &str)] = &[
     ("nodes.", &["replicas"], "same as copies"),
     ("nodes.", &["compensate"], "no compensation"),
     ("nodes.", &["queue", "versions", "bound"], "unbounded"),
-    ("nodes.", &["connections", "compensations", "deliveries", "retention", "bandwidth"], "unlimited"),
+    ("nodes.", &["parallel"], "subscriber's threads"),
+    ("nodes.", &["concurrency", "connections", "compensations", "deliveries", "retention", "bandwidth"], "unlimited"),
     ("nodes.", &["limit"], "no time limit"),
     ("nodes.", &["ttl"], "never expires"),
     ("nodes.", &["hit_ratio"], "simulated"),
@@ -81,6 +82,7 @@ const NONE_LABELS: &[(&str, &[&str], &str)] = &[
     ("introduction", ANY_KEY, "not set"),
     ("opening", ANY_KEY, "not set"),
     ("recorded", ANY_KEY, "not set"),
+    ("warm_up", &["warm_up"], "until the first leader"),
     ("id", &["id"], "not set"),
 ];
 
@@ -90,6 +92,10 @@ pub fn none_label(path: &str) -> Option<&'static str> {
     // Handle this path first, because `limit` means a time limit elsewhere under `nodes`.
     if path.ends_with(".cpu.limit") {
         return Some("no CPU limit");
+    }
+    // Elsewhere, `lag` is an autoscaler's target.
+    if path.ends_with(".replication.lag") {
+        return Some("20 ms if asynchronous");
     }
     let key = path.rsplit('.').next()?;
     let has_key = |keys: &[&str]| keys == ANY_KEY || keys.contains(&key);

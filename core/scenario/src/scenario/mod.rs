@@ -13,6 +13,7 @@ pub(crate) mod call;
 pub(crate) mod challenge;
 mod control;
 pub mod control_target;
+mod dependent_defaults;
 pub mod diff;
 pub(crate) mod document;
 mod fault;
@@ -68,6 +69,7 @@ pub use call::{
 };
 pub use control::{ControlState, Widget, controls};
 pub(crate) use control::{assign_text, may_set, numeric_kind, unmet_condition};
+pub use dependent_defaults::names_zone;
 pub use document::{Document, LONGEST, Origin, value_at};
 pub use fault::{
     Chaos, ChaosFault, Clock, Crash, Errors, Fault, FaultHeader, FaultKind, Flush, Latency, Loss,
@@ -122,8 +124,9 @@ declare! {
         title: String = "Untitled".to_owned();
         /// Simulated duration of the run.
         duration: Span = Span::from_millis(30_000), in 0.001..=86400.0, @fixed;
-        /// Warm-up period: requests made during this initial part of the run are excluded from the metrics.
-        warm_up: Span = Span::ZERO, in 0.0..=86400.0, @fixed;
+        /// Warm-up period: requests made during this initial part of the run are excluded from the metrics. By default it lasts until every
+        /// consensus cluster has elected its first leader, and is 0 without such a cluster.
+        warm_up: Option<Span> = None, in 0.0..=86400.0, @fixed;
         /// Cool-down period: requests that start in this final part of the run are excluded from the metrics, because they may not finish in time.
         cool_down: Span = Span::from_millis(1000), in 0.0..=86400.0, @fixed;
         /// The nodes of the system, such as clients, services and stores, keyed by name.

@@ -66,6 +66,55 @@ tagged! {
     }
 }
 
+impl Kind {
+    /// Lets the node process any number of requests at once.
+    pub(super) fn remove_thread_limit(&mut self) {
+        match self {
+            Self::Service(Service { concurrency, .. })
+            | Self::Store(Store { concurrency, .. })
+            | Self::Cache(Cache { concurrency, .. })
+            | Self::Broker(Broker { concurrency, .. })
+            | Self::Table(Table { concurrency, .. })
+            | Self::Ledger(Ledger { concurrency, .. })
+            | Self::Limiter(Limiter { concurrency, .. })
+            | Self::Orchestrator(Orchestrator { concurrency, .. })
+            | Self::Database(Database { concurrency, .. })
+            | Self::Locks(Locks { concurrency, .. })
+            | Self::EventStore(EventStore { concurrency, .. })
+            | Self::Projection(Projection { concurrency, .. })
+            | Self::Cluster(Cluster { concurrency, .. })
+            | Self::Registry(Registry { concurrency, .. }) => *concurrency = None,
+            Self::Client(_) | Self::Balancer(_) | Self::Router(_) | Self::Participant(_) => {}
+        }
+    }
+
+    /// Moves a node that names no zone.
+    pub(super) fn place_in(&mut self, new_zone: &str) {
+        match self {
+            // It runs wherever its service does.
+            Self::Cache(Cache { in_process: true, .. }) => {}
+            Self::Balancer(Balancer { zones, .. })
+            | Self::Service(Service { zones, .. })
+            | Self::Store(Store { zones, .. })
+            | Self::Projection(Projection { zones, .. })
+            | Self::Cluster(Cluster { zones, .. }) => zones.fill(new_zone.to_owned()),
+            Self::Client(Client { zone })
+            | Self::Router(Router { zone, .. })
+            | Self::Cache(Cache { zone, .. })
+            | Self::Broker(Broker { zone, .. })
+            | Self::Table(Table { zone, .. })
+            | Self::Ledger(Ledger { zone, .. })
+            | Self::Limiter(Limiter { zone, .. })
+            | Self::Orchestrator(Orchestrator { zone, .. })
+            | Self::Participant(Participant { zone, .. })
+            | Self::Database(Database { zone, .. })
+            | Self::Locks(Locks { zone, .. })
+            | Self::EventStore(EventStore { zone, .. })
+            | Self::Registry(Registry { zone, .. }) => new_zone.clone_into(zone),
+        }
+    }
+}
+
 declare! {
     /// The label and position of a node.
     pub struct NodeAppearance {

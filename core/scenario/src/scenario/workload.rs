@@ -90,7 +90,7 @@ declare! {
 declare! {
     /// A request type, such as one page of a site.
     pub struct RequestType {
-        /// Whether requests of this type are reads or writes.
+        /// Whether requests of this type are reads or writes. If a read would reach an orchestrator, the default is `write`.
         does: RequestOperation = RequestOperation::Read;
         /// Relative weight of this request type in a client's traffic.
         share: f64 = 1.0, in 0.0..=1e6;
@@ -115,7 +115,7 @@ declare! {
         /// The request types that the client sends, each in proportion to its `weight`. If no request types are listed, the client
         /// sends generic reads and writes.
         requests: Vec<String> = Vec::new(), @fixed;
-        /// Percentage of requests that are reads rather than writes.
+        /// Percentage of requests that are reads rather than writes. If a read would reach an orchestrator, the default is 0 %.
         reads: Ratio = Ratio(0.8), in 0.0..=1.0;
         /// Number of distinct keys that this client's requests access.
         keys: u32 = DEFAULT_KEY_COUNT, in 1.0..=1_000_000.0;

@@ -28,6 +28,7 @@ pub(crate) use raft::variants::{
 pub(crate) use single::keys::Deduplicator;
 pub(crate) use single::params::{Durability, Idempotency};
 
+use netsplit_base::time::Span;
 use netsplit_engine::observer::{EvaluationContext, Observer};
 use netsplit_engine::plan::{NodeSettings, Plan};
 use netsplit_engine::recording::StoreCall;
@@ -38,6 +39,9 @@ use serde_json::json;
 
 use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::scenario::Replication;
+
+/// The default lag of asynchronous replication.
+const ASYNC_LAG: Span = Span::from_millis(20);
 
 /// True for a write that the store has reported as successful.
 pub(crate) fn is_acknowledged_write(call: &StoreCall) -> bool {

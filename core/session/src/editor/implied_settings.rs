@@ -5,10 +5,10 @@ use netsplit_base::time::Span;
 use netsplit_scenario::challenge::Locks;
 use netsplit_scenario::node_kinds;
 use netsplit_scenario::runner;
-use serde_json::Value;
+use netsplit_scenario::scenario::names_zone;
 
-use super::regions::region_of;
-use super::zones::zones_of;
+use super::regions::{DEFAULT_REGION, region_of};
+use super::zones::{write_zones, zones_of};
 use super::{DraftDesign, distinct};
 
 /// The timeout of a new call whose caller is not called with a timeout.
@@ -45,8 +45,7 @@ impl DraftDesign {
     /// Completes the calls that an edit has added.
     pub(super) fn add_implied_settings(self) -> Result<Self, Issues> {
         // A challenge may lock timeouts, or ask the reader to choose them.
-        let design = if Locks::of(&self.original).is_some() { self } else { self.add_timeouts()? };
-        design.switch_clients_to_writes()
+        if Locks::of(&self.original).is_some() { Ok(self) } else { self.add_timeouts() }
     }
 
     /// Gives each new call the longest timeout with which its caller is called, so that it fails no request that could succeed. A redirected call
@@ -74,7 +73,25 @@ impl DraftDesign {
         Ok(self)
     }
 
-    /// Moves newly added nodes to the selected node's zone, if no existing node is in their default region. For a server, clients do not count.
+    /// Writes the zones of the nodes that an edit would move by changing the design's only named region.
+    pub(super) fn keep_implied_zones(mut self) -> Result<Self, Issues> {
+        let (before, after) = (self.original.scenario()?, self.document()?.scenario()?);
+        let mut has_changed = false;
+        for (name, node) in &after.nodes {
+            let Some(old) = before.nodes.get(name) else { continue };
+            let written = &mut self.value["nodes"][name];
+            if !names_zone(written)
+                && old.kind.word() == node.kind.word()
+                && zones_of(old) != zones_of(node)
+            {
+                write_zones(written, &node.write(), zones_of(old).to_vec());
+                has_changed = true;
+            }
+        }
+        if has_changed { self.validate_and_prune() } else { Ok(self) }
+    }
+
+    /// Moves newly added nodes to the selected node's zone, if no existing node is in the default region. For a server, clients do not count.
     pub(super) fn place_new_nodes(mut self, selected: Option<&str>) -> Result<Self, Issues> {
         let (before, after) = (self.original.scenario()?, self.document()?.scenario()?);
         let first_zone_of = |node| node_kinds::of(node).hosting().zones.first();
@@ -82,10 +99,11 @@ impl DraftDesign {
         let neighbour = selected.and_then(|part| before.nodes.get(part.rsplit("->").next()?));
         let target_zone = neighbour.or(before.nodes.values().next()).and_then(first_zone_of);
         let mut document = (*self.document()?).clone();
-        for (name, node) in &after.nodes {
+        for (name, node) in after.nodes.iter().filter(|(name, _)| !before.nodes.contains_key(*name))
+        {
             let is_client = |node| node_kinds::of(node).traits().sends;
             let mut peers = before.nodes.values().filter(|old| is_client(node) || !is_client(old));
-            if peers.all(|old| region_of(old) != region_of(node)) {
+            if peers.all(|old| region_of(old) != Some(DEFAULT_REGION)) {
                 document.set(&format!("nodes.{name}.zone"), target_zone.cloned().into())?;
             }
         }
@@ -94,42 +112,5 @@ impl DraftDesign {
         }
         self.value = document.value().clone();
         self.validate_and_prune()
-    }
-
-    /// Switches a client that has no request mix to writes when it first reaches an orchestrator, because only writes start a transaction.
-    fn switch_clients_to_writes(mut self) -> Result<Self, Issues> {
-        let mut callers = self.transaction_callers()?;
-        let has_default_mix = |workload: &Value| {
-            workload.is_object() && workload["mix"].is_null() && workload["journey"].is_null()
-        };
-        callers.retain(|name| has_default_mix(&self.value["workload"][name]));
-        if callers.is_empty() {
-            return Ok(self);
-        }
-        let original_callers = Self::of(&self.original)?.transaction_callers()?;
-        for client in callers.iter().filter(|name| !original_callers.contains(name)) {
-            self.value["workload"][client]["mix"]["reads"] = "0%".into();
-            let label = self.node_label(client);
-            self.report(format!(
-                "All requests of {label} are now writes, because only a write starts a saga."
-            ));
-        }
-        self.validate_and_prune()
-    }
-
-    /// The names of the orchestrators and of the nodes that call them, directly or indirectly.
-    fn transaction_callers(&self) -> Result<Vec<String>, Issues> {
-        let nodes = self.value["nodes"].as_object().into_iter().flatten();
-        let mut names: Vec<_> = nodes
-            .filter(|(_, node)| node["kind"] == "orchestrator")
-            .map(|(name, _)| name.clone())
-            .collect();
-        let routes = self.routes()?;
-        while let Some((caller, _)) =
-            routes.iter().find(|(from, to)| names.contains(to) && !names.contains(from))
-        {
-            names.push(caller.clone());
-        }
-        Ok(names)
     }
 }

@@ -158,7 +158,7 @@ pub(crate) fn edit_and_plan(document: &Document, edit: &Edit) -> Result<EditOutc
         }
     };
     let (design, new) = applied.map_err(|issues| before.refusal(edit, issues))?;
-    finish(design, edit, new)
+    finish(design.keep_implied_zones()?, edit, new)
 }
 
 fn adds_no_node(design: DraftDesign) -> (DraftDesign, Option<String>) {

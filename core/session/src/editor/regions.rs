@@ -6,8 +6,8 @@ use serde_json::Value;
 use super::zones::{write_zones, zones_of};
 use super::{DraftDesign, distinct, edit_error};
 
-/// The region of a node that names none.
-const DEFAULT_REGION: &str = "home";
+/// The region of a node that names none, unless the design names exactly one region.
+pub(super) const DEFAULT_REGION: &str = "home";
 
 /// The regions that are offered to a design without others.
 const PRESETS: [&str; 3] = ["us", "eu", "asia"];

@@ -1,6 +1,7 @@
 //! Adds a client's request types, and chooses the calls that each type makes.
 
 use netsplit_base::params::{Issues, is_item_name, shorten};
+use netsplit_scenario::scenario::RequestOperation;
 use serde_json::{Value, json};
 
 use super::{DraftDesign, distinct, edit_error, references};
@@ -30,7 +31,11 @@ impl DraftDesign {
     }
 
     pub(super) fn is_write(&self, request_type: &str) -> bool {
-        self.value["requests"][request_type]["does"] == "write"
+        let scenario = self.document().and_then(|document| document.scenario());
+        scenario.is_ok_and(|scenario| {
+            let declared = scenario.requests.get(request_type);
+            declared.is_some_and(|request| request.does == RequestOperation::Write)
+        })
     }
 
     /// Makes a client send the type that `label` names. A new type is a read, unless the client has sent only writes.

@@ -438,6 +438,13 @@ fn clients_keep_sending_during_a_region_outage() {
 }
 
 #[test]
+fn naming_a_first_region_moves_no_other_node() {
+    let to_europe = Edit::Zone { node: "service".to_owned(), zone: "eu/a".to_owned() };
+    let moved = edit(&blank_document(), &to_europe).unwrap().document;
+    assert_eq!(moved.get("nodes.users.zone"), Some(&json!("home/a")));
+}
+
+#[test]
 fn new_nodes_join_the_region_of_the_design() {
     let mut document = blank_document();
     for node in ["users", "service"] {
@@ -454,11 +461,12 @@ fn new_nodes_join_the_region_of_the_design() {
 
 #[test]
 fn a_saga_gets_writes_and_its_form_sets_compensations_and_order() {
+    use netsplit_base::params::Field;
     use netsplit_scenario::editing::apply;
     use netsplit_scenario::scenario::parameters;
     const STEPS: &str = "nodes.orchestrator.steps";
     let saga = add_node(&blank_document(), "orchestrator", Some("service")).document;
-    assert_eq!(saga.get("workload.users.mix.reads"), Some(&json!("0%")));
+    assert_eq!(saga.scenario().unwrap().workload["users"].mix().reads.write(), json!("0%"));
     let mut saga = add_node(&saga, "service", Some("orchestrator")).document;
     for (key, text) in
         [("2.compensate", "service2"), ("order", "service2, orchestrator-a, orchestrator-b")]
@@ -517,10 +525,7 @@ fn an_edit_says_what_else_it_did() {
         (add("broker", "service"), "Also added: Subscriber."),
         (add("balancer", "users->service"), ""),
         (add("store", "service"), ""),
-        (
-            add("orchestrator", "service"),
-            "Also added: Service A, Service B. All requests of Users are now writes, because only a write starts a saga.",
-        ),
+        (add("orchestrator", "service"), "Also added: Service A, Service B."),
     ] {
         assert_eq!(edit_and_plan(&chain, &change).unwrap().side_effects.join(" "), expected);
     }

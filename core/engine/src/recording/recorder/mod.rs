@@ -1,6 +1,7 @@
 //! Records a run in progress.
 
 mod load;
+mod warm_up;
 
 use netsplit_base::time::{Instant, Span};
 
@@ -15,9 +16,11 @@ use super::{
 };
 use crate::plan::{Plan, ResolvedTarget};
 use crate::vocabulary::{
-    BreakerState, Feedback, Observed, Outcome, ReportName, RequestKind, Verb, written_by,
+    BreakerState, Feedback, Observed, Outcome, ReplicaRole, ReportName, RequestKind, Verb,
+    written_by,
 };
 use netsplit_base::status::Status;
+use warm_up::WarmUp;
 
 /// Estimated trace entries per traced event: most events receive one message and send another.
 const ENTRIES_PER_EVENT: f64 = 2.5;
@@ -38,6 +41,7 @@ pub(crate) struct Recorder {
     pub(super) sampled_requests: Option<Box<SampledRequests>>,
     /// The start and end of the measurement window.
     pub(super) window: (Instant, Instant),
+    warm_up: WarmUp,
     /// The current queue length of each node.
     queues: Vec<NodeQueue>,
     /// The current load of each process.
@@ -111,6 +115,7 @@ impl Recorder {
             request_count: 0,
             sampled_requests: (sampling_factor > 0).then(|| Box::new(SampledRequests::new(plan))),
             window: plan.window,
+            warm_up: WarmUp::of(plan),
             queues: vec![NodeQueue::default(); shape.traits.len()],
             loads: vec![ProcessLoad::default(); shape.processes.len()],
             exhaustion_trackers: ExhaustionTracker::for_plan(plan),
@@ -258,6 +263,9 @@ impl Recorder {
 
     /// Records a protocol event. At [`Level::Sample`], only deployment events are kept.
     pub(crate) fn observe(&mut self, at: Instant, process: u32, what: Observed) {
+        if matches!(what, Observed::Became { role: ReplicaRole::Leader, .. }) {
+            self.note_leader(at, process);
+        }
         // Cost and utilisation need the replica counts, even in a sampled run.
         if self.keeps_all() || matches!(what, Observed::Deployment(_)) {
             let observation = Observation { at, process, what };

@@ -1,51 +1,6 @@
 //! Default limits that a run has reached.
 
-use netsplit_base::unit::Unit;
-use netsplit_engine::plan::sliders::injected_faults;
-
-use super::symptom::Symptom;
-use super::{Context, Finding};
-use crate::cause::Family;
-use crate::node_kinds::{self, longest_wait};
-
-/// The partitions of a log are unevenly loaded, so a subscription is saturated from this ratio of its limit.
-const SATURATION_RATIO: f64 = 0.7;
-
-/// A topic that keeps fewer events in flight than its subscriber has threads.
-pub(super) fn low_topic_parallelism(
-    context: &Context<'_>,
-    symptom: &Symptom<'_>,
-) -> Option<Finding> {
-    if symptom.family != Family::Backlog {
-        return None;
-    }
-    let plan = context.facts.plan;
-    let wait = longest_wait(context.facts)?;
-    let route = plan.shape.routes[usize::from(wait.route)];
-    let broker = context.node_name(route.from);
-    let subscriber = context.node_name(route.to);
-    let [source, sink] =
-        [broker, subscriber].map(|name| node_kinds::of(&context.scenario.nodes[name]));
-    let threads = sink.concurrency()? * sink.hosting().processes();
-    let is_disturbed = injected_faults(plan)
-        .any(|fault| fault.effect.is_some() && fault.from < wait.to && wait.from < fault.to);
-    let mut topics = source.topics();
-    topics.retain(|topic| {
-        !is_disturbed && source.subscribers(topic).iter().any(|name| name == subscriber)
-    });
-    topics.iter().find_map(|topic| {
-        let path = context.path_if_unset(format!("nodes.{broker}.topics.{topic}.parallel"))?;
-        let limit = context.effective_value(&path)?.as_f64()?;
-        (wait.in_flight >= SATURATION_RATIO * limit && f64::from(threads) > limit.max(wait.in_flight + 0.5)).then(|| Finding {
-            evidence: format!(
-                "Events waited up to {} for delivery: the topic keeps at most {limit} events in flight for the {threads} threads of {subscriber}",
-                Unit::Seconds.print((wait.to - wait.from).as_secs())
-            ),
-            path,
-            suggested_value: Some(threads.min(10_000).to_string()),
-        })
-    })
-}
+use super::Context;
 
 /// True if more threads would shorten a node's queue: no fault, CPU limit or queue of a callee holds those that it has.
 pub(super) fn lacks_threads(context: &Context<'_>, node: u16) -> bool {

@@ -42,49 +42,6 @@ fn leaderless_seconds(
     periods.map(|period| period.to.min(to).since(period.from.max(from)).as_secs()).sum()
 }
 
-pub(super) fn first_election_finding(
-    context: &Context<'_>,
-    symptom: &Symptom<'_>,
-) -> Option<Finding> {
-    let facts = context.facts;
-    let path = context.path_if_unset("warm_up".to_owned())?;
-    let elected_at = first_election_end(facts)?;
-    if facts.plan.faults.iter().any(|fault| fault.does_something() && fault.from < elected_at) {
-        return None;
-    }
-    let (ratio, harm) = match symptom.family {
-        Family::Failures => {
-            (symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?, "failed requests")
-        }
-        Family::Latency => {
-            (symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?, "slow requests")
-        }
-        Family::Leaderless => {
-            let vacancies = facts.get::<LeaderlessPeriods>();
-            let max_leaderless_seconds = vacancies
-                .0
-                .iter()
-                .map(|(_, periods)| leaderless_seconds(facts, periods, &|_| true))
-                .fold(0.0, f64::max);
-            (
-                Some(elected_at.since(facts.window().0).as_secs() / max_leaderless_seconds)
-                    .filter(|ratio| *ratio > 0.4)?,
-                "time without a leader",
-            )
-        }
-        _ => return None,
-    };
-    Some(Finding {
-        evidence: format!(
-            "{} of the {harm} came before the first election ended at {}",
-            Unit::Share.print(ratio),
-            Unit::Seconds.print(elected_at.as_secs())
-        ),
-        path,
-        suggested_value: Some(format!("{}s", (1.5 * elected_at.as_secs()).ceil())),
-    })
-}
-
 /// The election timeout, its spread, and the failover timeout.
 pub(super) fn timer_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let vacancies = context.facts.get::<LeaderlessPeriods>();

@@ -99,10 +99,8 @@ fn candidates(
     symptom: &Symptom<'_>,
     main_cause: MainCauseLookup<'_>,
 ) -> Vec<(Option<Finding>, bool)> {
-    // Elections and deliveries are timed in the recording itself, and need no trace.
-    let recorded = elections::first_election_finding(context, symptom)
-        .or_else(|| elections::timer_finding(context, symptom))
-        .or_else(|| capacity::low_topic_parallelism(context, symptom));
+    // Elections are timed in the recording itself, and need no trace.
+    let recorded = elections::timer_finding(context, symptom);
     let Some((cause, factor, clause)) = main_cause(&symptom.id) else {
         return vec![(recorded, false)];
     };

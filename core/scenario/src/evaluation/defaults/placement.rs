@@ -114,7 +114,7 @@ fn zone_latency_finding(
     })
 }
 
-/// Nodes that stay in the default region, which the document never names.
+/// Nodes that stay in the default region, because the document names several others.
 fn unplaced_nodes_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let topology = &context.facts.plan.shape.topology;
     let zone =

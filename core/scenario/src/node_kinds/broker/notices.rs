@@ -147,7 +147,7 @@ fn no_publisher_notice(site: NodeContext<'_>, name: &str, path: &Path) -> Option
 /// Warns about a consumer group with more members than partitions.
 fn idle_consumers_notice(site: NodeContext<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
     topic.group.as_ref()?;
-    let partitions = topic.parallel;
+    let partitions = topic.parallel?;
     let mut subscribers = topic.to.iter();
     subscribers.find_map(|name| {
         let processes = site.kind_of(name)?.hosting().processes();

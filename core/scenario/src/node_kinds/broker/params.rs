@@ -83,8 +83,8 @@ declare! {
         /// Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue.
         delivery: Delivery = Delivery::Log, @fixed;
         /// Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per
-        /// subscriber.
-        parallel: u32 = 8, in 1.0..=10_000.0, @fixed;
+        /// subscriber, and by default follows the threads of the subscriber's instances instead.
+        parallel: Option<u32> = Some(8), in 1.0..=10_000.0, @fixed;
         /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
         acknowledge: Acknowledge = Acknowledge::After;
         /// Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted.

@@ -8,7 +8,7 @@ use netsplit_base::topology::Auxiliaries;
 use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::packet::Request;
-use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program, Shape};
 use netsplit_engine::vocabulary::{MessageKind, RequestKind, Verb};
 use netsplit_machines::events::{DeliveryOrder, Rebalance, SubscriptionSettings};
 use netsplit_machines::replication::in_sync::{self, InSyncSettings};
@@ -46,6 +46,9 @@ pub(super) struct SubscriptionPlan {
     /// The route to the subscriber.
     pub(super) route: u16,
     pub(super) settings: SubscriptionSettings,
+    /// True for a queue that keeps as many events in flight as the subscriber has threads. `settings.parallel` is then the limit with
+    /// every instance that the subscriber can have.
+    pub(super) follows_threads: bool,
     /// The retention period; unlimited if `None`.
     pub(super) retention: Option<Span>,
     /// The subscriber's consumer group, if it has one.
@@ -145,13 +148,19 @@ impl Replicated {
 }
 
 impl Topic {
-    fn subscription_settings(&self) -> SubscriptionSettings {
+    /// The most events that the subscriber on this route can process at once.
+    fn subscriber_threads(route: u16, shape: &Shape) -> u32 {
+        let node = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)];
+        node.concurrency.map_or(u32::MAX, |threads| threads.saturating_mul(node.members()))
+    }
+
+    fn subscription_settings(&self, route: u16, shape: &Shape) -> SubscriptionSettings {
         SubscriptionSettings {
             order: match self.delivery {
                 Delivery::Log => DeliveryOrder::ByKey,
                 Delivery::Queue => DeliveryOrder::Free,
             },
-            parallel: self.parallel,
+            parallel: self.parallel.unwrap_or_else(|| Self::subscriber_threads(route, shape)),
             commits_first: self.acknowledge == Acknowledge::Before,
             deliveries: self.deliveries,
             pause: self.pause,
@@ -168,7 +177,8 @@ impl Broker {
             let plan = |route| SubscriptionPlan {
                 topic: shape.topic(name),
                 route,
-                settings: topic.subscription_settings(),
+                settings: topic.subscription_settings(route, shape),
+                follows_threads: topic.parallel.is_none(),
                 retention: topic.retention,
                 group: topic.group.as_ref().map(|group| group.plan(route, resolver)),
             };
@@ -265,6 +275,10 @@ impl NodeKind for Broker {
                 issues.add(&path, "expected a unique topic name, found the name of a request type; rename the topic");
             }
             check_subscribers(site, &topic.to, &path.child("to"), issues);
+            if topic.delivery == Delivery::Log && topic.parallel.is_none() {
+                let problem = "expected the number of partitions of a log, found none; write a number, or set `delivery` to queue";
+                issues.add(&path.child("parallel"), problem);
+            }
             if topic.group.is_some() {
                 check_group(site, topic, &path.child("group"), issues);
             }

@@ -106,7 +106,7 @@ impl NodeKind for Cache {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn role(&self, _: NodeContext<'_>) -> Role {

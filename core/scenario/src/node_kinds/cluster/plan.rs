@@ -45,7 +45,7 @@ impl NodeKind for Cluster {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn detail(&self, processes: Option<String>) -> Subtitle {

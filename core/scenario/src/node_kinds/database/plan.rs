@@ -142,7 +142,7 @@ impl NodeKind for Database {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn role(&self, _: NodeContext<'_>) -> Role {

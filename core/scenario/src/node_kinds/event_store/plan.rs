@@ -68,7 +68,7 @@ impl NodeKind for EventStore {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn detail(&self, _: Option<String>) -> Subtitle {
@@ -137,7 +137,7 @@ impl NodeKind for Projection {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn detail(&self, processes: Option<String>) -> Subtitle {

@@ -114,7 +114,7 @@ impl NodeKind for Ledger {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn detail(&self, _: Option<String>) -> Subtitle {

@@ -41,7 +41,7 @@ impl NodeKind for Registry {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn role(&self, _: NodeContext<'_>) -> Role {

@@ -49,7 +49,7 @@ impl NodeKind for Orchestrator {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn role(&self, site: NodeContext<'_>) -> Role {

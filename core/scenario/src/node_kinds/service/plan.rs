@@ -106,12 +106,13 @@ impl NodeKind for Service {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn role(&self, _: NodeContext<'_>) -> Role {
         let is_replicated = self.replicas > 1 || self.autoscale.is_some();
-        let mut facts = vec![Phrase::threads(self.concurrency, is_replicated)];
+        let threads = self.concurrency.map(|count| Phrase::threads(count, is_replicated));
+        let mut facts = Vec::from_iter(threads);
         facts.extend(self.queue.map(|length| Phrase::number("queue ", length.into(), 3, "")));
         facts.extend(self.queueing.codel.as_ref().map(|_| Phrase::new("CoDel")));
         if let Some(Autoscale { min, max, .. }) = &self.autoscale {
@@ -121,12 +122,13 @@ impl NodeKind for Service {
     }
 
     fn detail(&self, processes: Option<String>) -> Subtitle {
-        if let Some(Autoscale { min, max, .. }) = &self.autoscale {
-            let range = format!("{min}-{max} replicas");
-            return Subtitle::new(Some(range), &[&format!("{} each", slots(self.concurrency))]);
-        }
-        let suffix = if self.replicas == 1 { "" } else { " each" };
-        Subtitle::new(processes, &[&(slots(self.concurrency) + suffix)])
+        let range = self
+            .autoscale
+            .as_ref()
+            .map(|Autoscale { min, max, .. }| format!("{min}-{max} replicas"));
+        let is_replicated = self.replicas > 1 || range.is_some();
+        let suffix = if is_replicated && self.concurrency.is_some() { " each" } else { "" };
+        Subtitle::new(range.or(processes), &[&(slots(self.concurrency) + suffix)])
     }
 
     fn callees(&self, _: NodeContext<'_>) -> Vec<String> {

@@ -37,7 +37,7 @@ fn quota_notice(cpu: &Cpu, path: &Path) -> Option<Notice> {
 
 fn memory_notice(service: &Service, path: &Path) -> Option<Notice> {
     let limit = service.out_of_memory.as_ref()?.requests;
-    let max = service.concurrency.saturating_add(service.queue?);
+    let max = service.concurrency?.saturating_add(service.queue?);
     let problem = format!(
         "a replica holds at most {max} requests (`concurrency` plus `queue`), so it never exceeds the out-of-memory limit of {limit}"
     );

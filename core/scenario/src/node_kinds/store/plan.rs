@@ -103,14 +103,14 @@ impl NodeKind for Store {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn role(&self, _: NodeContext<'_>) -> Role {
         let mode = stores::of(&self.replication);
         let mut role = mode.role();
-        if mode.replicas() == 1 {
-            role.facts.insert(0, Phrase::threads(self.concurrency, false));
+        if let Some(threads) = self.concurrency.filter(|_| mode.replicas() == 1) {
+            role.facts.insert(0, Phrase::threads(threads, false));
         }
         role
     }

@@ -24,7 +24,7 @@ impl NodeKind for Table {
     }
 
     fn concurrency(&self) -> Option<u32> {
-        Some(self.concurrency)
+        self.concurrency
     }
 
     fn detail(&self, _: Option<String>) -> Subtitle {

@@ -15,11 +15,18 @@ use serde_json::json;
 
 use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::scenario::phrase::{Phrase, Role};
-use crate::stores::ReplicaWork;
-use crate::stores::StoreMode;
+use crate::stores::{ASYNC_LAG, ReplicaWork, StoreMode};
 use params::{Acknowledge, LeaderFollower, Reads};
 
 impl LeaderFollower {
+    /// The written lag, or the default of the replication mode. A leader that waits for its followers sends each entry at once.
+    fn effective_lag(&self) -> Span {
+        self.lag.unwrap_or(match self.acknowledge {
+            Acknowledge::Async => ASYNC_LAG,
+            Acknowledge::SemiSync | Acknowledge::Sync => Span::ZERO,
+        })
+    }
+
     /// Reports keys that need followers which the store lacks, or does not use.
     fn check_followers(&self, path: &Path, issues: &mut Issues) {
         let (min, replicas) = (self.min_in_sync_replicas, self.replicas);
@@ -68,7 +75,7 @@ impl StoreMode for LeaderFollower {
     }
 
     fn lag(&self) -> Option<Span> {
-        Some(self.lag)
+        Some(self.effective_lag())
     }
 
     fn replica_work(&self) -> ReplicaWork {
@@ -141,7 +148,7 @@ impl StoreMode for LeaderFollower {
                 Acknowledge::Sync => leader_follower::AckMode::Sync,
             },
             min_in_sync: self.min_in_sync_replicas,
-            lag: self.lag,
+            lag: self.effective_lag(),
             reads: match self.reads {
                 Reads::Leader => leader_follower::Reads::Leader,
                 Reads::Any => leader_follower::Reads::Any,

@@ -15,7 +15,8 @@ declare! {
         /// The replication mode determines which writes a failover can lose.
         acknowledge: Acknowledge = Acknowledge::Async;
         /// Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover.
-        lag: Span = Span::ZERO, in 0.0..=3600.0;
+        /// By default it is 20 ms with asynchronous replication, and 0 otherwise.
+        lag: Option<Span> = None, in 0.0..=3600.0;
         /// Which replicas may serve reads. If the read mode does not allow a follower to serve a read, the follower redirects the read to the leader.
         reads: Reads = Reads::Leader;
         /// How long a lagging follower waits to catch up before it redirects an `own-writes` or `causal` read to the leader.

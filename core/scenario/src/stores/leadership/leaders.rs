@@ -23,7 +23,7 @@ struct ReplicaState {
 
 /// The periods of the measured window in which a store had no leader that could act.
 pub(super) struct LeaderlessPeriods {
-    /// Start of the window.
+    /// The end of the written warm-up. Without one, the periods include the first election.
     window_start: Instant,
     /// The periods, sorted and not adjacent.
     time_ranges: Vec<(Instant, Instant)>,
@@ -32,11 +32,13 @@ pub(super) struct LeaderlessPeriods {
 impl LeaderlessPeriods {
     /// The total time without a leader.
     pub(super) fn total_duration(&self, facts: &EvaluationContext<'_>) -> Span {
-        let lengths = self.time_ranges.iter().map(|range| length(facts, *range));
+        let start = facts.window().0;
+        let measured = self.time_ranges.iter().filter(|(_, to)| *to > start);
+        let lengths = measured.map(|(from, to)| length(facts, (start.max(*from), *to)));
         lengths.fold(Span::ZERO, |sum, period| sum + period)
     }
 
-    /// Time from the beginning of the window to the first leader that could act.
+    /// Time from `window_start` to the first leader that could act.
     pub(super) fn time_to_first_leader(&self, facts: &EvaluationContext<'_>) -> Span {
         let initial_gap = self.time_ranges.first().filter(|(from, _)| *from == self.window_start);
         initial_gap.map_or(Span::ZERO, |range| length(facts, *range))

@@ -58,7 +58,7 @@ const METRICS: [MetricDefinition; 3] = [
         better: Polarity::Lower,
         shown: DisplayPriority::Later,
         line: None,
-        text: "Time from the start of the measurement window until a store first has a leader. If the store never elects a leader, the whole length of the measurement window is reported. If there are several stores, the longest wait for a first leader is reported.",
+        text: "Time from the end of `warm_up`, or without it from the start of the run, until a store first has a leader. If the store never elects a leader, the whole length of the measurement window is reported. If there are several stores, the longest wait for a first leader is reported.",
         applies: has_leader,
         measure: |facts| max_leaderless_secs(facts, LeaderlessPeriods::time_to_first_leader),
         note: no_note,

@@ -3,7 +3,7 @@
 use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
-use crate::stores::Durability;
+use crate::stores::{ASYNC_LAG, Durability};
 
 declare! {
     /// Multi-leader replication: every replica accepts writes and replicates them asynchronously, typically with one replica per data
@@ -30,7 +30,7 @@ declare! {
         /// With session guarantees enabled, how long a read waits for a lagging replica to catch up before the read fails.
         wait: Span = Span::from_millis(1_000), in 0.0..=60.0;
         /// Replication lag: how long a replica holds a write before sending it to the other replicas.
-        lag: Span = Span::ZERO, in 0.0..=3600.0;
+        lag: Span = ASYNC_LAG, in 0.0..=3600.0;
         /// Anti-entropy interval: how often replicas compare which writes they have and fetch the
         /// writes that they are missing.
         exchange: Span = Span::from_millis(1_000), in 0.001..=3600.0;

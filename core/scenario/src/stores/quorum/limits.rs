@@ -52,7 +52,7 @@ fn disruptive_faults<'a>(
 /// True if the replicas are near their capacity. The threads of coordinators and spares do not count.
 fn is_busy(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let replicas = plan.shape.topology.nodes[node].members() as usize;
-    let range = (plan.window.0, plan.window.1.min(recording.end));
+    let range = (plan.window.0.max(recording.measured_from), plan.window.1.min(recording.end));
     let capacity_and_window = Capacity::of(plan, node).zip(recording.windows.get(node));
     capacity_and_window
         .and_then(|(capacity, window)| {

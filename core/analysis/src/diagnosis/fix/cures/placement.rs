@@ -1,6 +1,9 @@
 //! Cures that let a node survive a fault: more replicas, or other zones or regions.
 
 use netsplit_base::time::Span;
+use netsplit_scenario::assumptions::custom_document;
+use netsplit_scenario::node_kinds::DEFAULT_ZONE;
+use netsplit_scenario::scenario::names_zone;
 use netsplit_scenario::scenario::only_instance::{Instance, stops_only_instance};
 use netsplit_scenario::scenario::phrase::region_title;
 use netsplit_scenario::sentence;
@@ -183,7 +186,32 @@ fn across_domains(node: &Node<'_>) -> Alternatives {
     };
     let count = if zones.len() == FAILURE_DOMAINS { "three" } else { "two" };
     let key = if node.has("topics") { "replicated.zones" } else { "zones" };
-    node.set(key, zones, &sentence!["spread", node, "across", count, domains])
+    let implied = implied_zones(node, &zones);
+    let mut spread = node.set(key, zones, &sentence!["spread", node, "across", count, domains]);
+    for change in spread.iter_mut().flatten() {
+        change.settings.extend(implied.iter().cloned());
+    }
+    spread
+}
+
+/// The settings that keep the other nodes without a zone in the design's only region, if `new_zones` add a region. Those nodes would otherwise move
+/// to the default region, away from the fault.
+fn implied_zones(node: &Node<'_>, new_zones: &[String]) -> Vec<(String, Value)> {
+    let plan = &node.system.plan;
+    let topology = &plan.shape.topology;
+    let regions = distinct(topology.processes.iter().map(|process| region(&process.zone)));
+    let adds_region = new_zones.iter().any(|zone| !regions.contains(&region(zone)));
+    let Some(document) = custom_document(plan).filter(|_| adds_region && regions.len() == 1) else {
+        return Vec::new();
+    };
+    let others = topology.nodes.iter().zip(&plan.shape.traits).filter(|(other, traits)| {
+        other.name != node.name
+            && !traits.is_in_process
+            && !names_zone(&document.value()["nodes"][&other.name])
+    });
+    let zones = others.map(|(other, _)| (other, &topology.processes[other.first as usize].zone));
+    let moved = zones.filter(|(_, zone)| *zone != DEFAULT_ZONE);
+    moved.map(|(other, zone)| (format!("nodes.{}.zone", other.name), json!(zone))).collect()
 }
 
 /// One zone in each of up to three failure domains, and the plural name of those domains; `None` unless a fault hits a zone or region of the node.

@@ -55,6 +55,11 @@ impl BrokerDriver {
         inputs: impl IntoIterator<Item = Input>,
         run: &mut dyn Runtime,
     ) {
+        let SubscriptionPlan { route, follows_threads, .. } = self.settings.subscriptions[index];
+        if follows_threads {
+            let threads = run.callee_threads(route);
+            self.subscriptions[index].set_max_in_flight(threads.unwrap_or(u32::MAX));
+        }
         let mut outputs = Vec::new();
         for input in inputs {
             self.subscriptions[index].step(input, &mut outputs);

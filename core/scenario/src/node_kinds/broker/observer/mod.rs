@@ -12,7 +12,6 @@ mod replicas;
 mod republished;
 pub(crate) mod topics;
 mod transforms;
-mod waits;
 
 use netsplit_base::collections::SortedMap;
 use netsplit_base::sort;
@@ -33,7 +32,6 @@ use super::plan::Settings;
 pub(in crate::node_kinds) use chains::expected_events;
 pub(crate) use histories::pending_predicate;
 use histories::{DeliveryHistories, DeliveryHistory};
-pub(crate) use waits::longest_wait;
 
 use crate::node_kinds::table::{excluded_delay_note, outboxes_flushed_at};
 

@@ -123,6 +123,7 @@ impl Profiler {
         let count_before =
             |moment| operations.partition_point(|request| request.arrived < moment) as u32;
         let (from, to) = run.plan.window;
+        let from = from.max(run.recording.measured_from);
         let mut measured: Vec<_> = (count_before(from)..count_before(to)).collect();
         let mut followed = Vec::new();
         let mut end = Instant::ZERO;
