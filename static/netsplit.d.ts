@@ -1693,7 +1693,7 @@ export type ScenarioFields<Short> = {
       /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
-    /** The client's availability zone, written `region/zone`. Default: `"home/a"`. */
+    /** The client's availability zone, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string | Shorthand<Short, string[]>;
     /** A list of one availability zone, in place of `zone`. */
     zones?: string[] | Shorthand<Short, string>;
@@ -1709,7 +1709,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
@@ -1732,7 +1732,7 @@ export type ScenarioFields<Short> = {
     to?: Record<string, number> | Shorthand<Short, string>;
     /** A single availability zone, in place of `zones`. */
     zone?: string | Shorthand<Short, string[]>;
-    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. If the scenario names only one region, the default is the zone `a` of that region. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Authentication: the service verifies each request's credentials and rejects forged requests with HTTP 401. Without authentication, the service trusts every caller. */
@@ -1793,9 +1793,9 @@ export type ScenarioFields<Short> = {
       tolerance?: string | Shorthand<Short, 0>;
     } | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request keeps its thread while it waits for a downstream call to return. Range: 1 to 100000. Default: `16`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `16`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -1829,7 +1829,7 @@ export type ScenarioFields<Short> = {
     effects?: Record<string, string> | null;
     /** Endpoint propagation delay: how long callers keep sending requests to a replica after it starts to terminate or stops being ready. A rollout drops requests unless the preStop delay (`shutdown.delay`) is longer. Range: 0s to 3600s. Default: `"500ms"`. */
     endpoint_delay?: string | Shorthand<Short, 0>;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** The service's request handlers, each a named list of steps. A request runs the first handler that exists, in this order: the handler for its request type, the handler for its operation (`read` or `write`), the handler `any`. An event runs the handler named after its topic; if no such handler exists, the event runs the handler for write requests. A call that sets `endpoint` runs the handler with that name. */
     handlers?: Record<string, ({
@@ -2083,7 +2083,7 @@ export type ScenarioFields<Short> = {
       quadratic?: number;
     } | null;
     /** Alias of `concurrency`. Default: `16`. */
-    threads?: number;
+    threads?: number | null;
     /** Warm-up: a newly started replica processes requests more slowly at first, for example because its caches are cold. Off if omitted. */
     warm_up?: {
       /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
@@ -2103,18 +2103,18 @@ export type ScenarioFields<Short> = {
       lasts?: string | Shorthand<Short, 0>;
     } | null;
     /** Alias of `concurrency`. Default: `16`. */
-    workers?: number;
+    workers?: number | null;
     /** A single availability zone, in place of `zones`. */
     zone?: string | Shorthand<Short, string[]>;
-    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. If the scenario names only one region, the default is the zone `a` of that region. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Time that a replica takes to apply a write that it receives from a leader. Defaults to `write`. */
     apply?: string | Shorthand<Short, 0> | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `32`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -2126,7 +2126,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Duration of an fsync: the time that the disk takes to make writes durable. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
@@ -2295,8 +2295,8 @@ export type ScenarioFields<Short> = {
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
       heartbeat?: string | Shorthand<Short, 0>;
-      /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
-      lag?: string | Shorthand<Short, 0>;
+      /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. By default it is 20 ms with asynchronous replication, and 0 otherwise. Range: 0s to 3600s. */
+      lag?: string | Shorthand<Short, 0> | null;
       /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. It has no effect with `reads: leader`. Default: `true`. */
       leader_reads?: boolean;
       /** The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`. Range: 1 to 9. Default: `1`. */
@@ -2330,7 +2330,7 @@ export type ScenarioFields<Short> = {
       exchange?: string | Shorthand<Short, 0>;
       /** Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
       hybrid_clock?: boolean;
-      /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"20ms"`. */
       lag?: string | Shorthand<Short, 0>;
       /** Multi-leader replication: every replica accepts writes and replicates them asynchronously. */
       mode: "multi-leader";
@@ -2378,14 +2378,14 @@ export type ScenarioFields<Short> = {
       replicas?: number;
     };
     /** Alias of `concurrency`. Default: `32`. */
-    threads?: number;
+    threads?: number | null;
     /** Alias of `concurrency`. Default: `32`. */
-    workers?: number;
+    workers?: number | null;
     /** Time that the store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string | Shorthand<Short, 0>;
     /** A single availability zone, in place of `zones`. */
     zone?: string | Shorthand<Short, string[]>;
-    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail. To run the failover monitor in its own zone, list one zone per replica and then one extra zone. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. If the scenario names only one region, the default is the zone `a` of that region. The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail. To run the failover monitor in its own zone, list one zone per replica and then one extra zone. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Number of shards in use: the router assigns keys only to the first `active` entries of `shards`. By default, the router uses all shards. With range partitioning and explicit split points, the number of active shards defaults to the number of key ranges. Range: 1 to 50. */
@@ -2417,7 +2417,7 @@ export type ScenarioFields<Short> = {
     distance?: number | null;
     /** Scatter-gather: the request types, such as searches, that the router sends to every shard that holds keys. */
     everywhere?: string[];
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Time that the router takes to flush a key migration record or a commit record to its on-disk log (fsync). Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
@@ -2466,7 +2466,7 @@ export type ScenarioFields<Short> = {
     virtual_nodes?: number;
     /** Alias of `virtual_nodes`. Default: `100`. */
     vnodes?: number;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
@@ -2476,9 +2476,9 @@ export type ScenarioFields<Short> = {
     /** Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for the result. It has no effect beside `hit_ratio`, which decides every lookup. Default: `false`. */
     coalesce?: boolean;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `64`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -2496,7 +2496,7 @@ export type ScenarioFields<Short> = {
     eagerness?: number;
     /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `early_refresh` refreshes cache entries earlier. An `early_refresh` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without a `ttl`. Default: `0.0`. */
     early_refresh?: number;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Alias of `hit_ratio`. */
     hit_rate?: string | Shorthand<Short, 0> | null;
@@ -2552,7 +2552,7 @@ export type ScenarioFields<Short> = {
     /** The backing store, from which the cache loads missing values (read-through) and to which it forwards writes. Without a backing store, callers load missing values themselves with the `cached` step (cache-aside). */
     store?: string | null;
     /** Alias of `concurrency`. Default: `64`. */
-    threads?: number;
+    threads?: number | null;
     /** Time to live (TTL) of a cache entry. If the TTL is `null`, cache entries never expire. Range: 100us to 86400s. It has no effect beside `hit_ratio`, which decides every lookup. Default: `"60s"`. */
     ttl?: string | Shorthand<Short, 0> | null;
     /** Cache warming: the run starts with the most popular keys cached, each with a random remaining TTL. The cache is not warmed again after a restart or a flush. It has no effect beside `hit_ratio`, which decides every lookup. Default: `false`. */
@@ -2560,20 +2560,20 @@ export type ScenarioFields<Short> = {
     /** Service time of a cache lookup or write. Default: `"200us"`. */
     work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
-    workers?: number;
+    workers?: number | null;
     /** How the cache passes writes to its backing store: write-through, write-behind or write-around. It has no effect without a backing `store`. Default: `"through"`. */
     write?: Spellings<Short, "through"> | Spellings<Short, "behind"> | Spellings<Short, "around"> | Spellings<Short, "write-through"> | Spellings<Short, "write-behind"> | Spellings<Short, "write-around">;
     /** Alias of `write`. Default: `"through"`. */
     write_policy?: Spellings<Short, "through"> | Spellings<Short, "behind"> | Spellings<Short, "around"> | Spellings<Short, "write-through"> | Spellings<Short, "write-behind"> | Spellings<Short, "write-around">;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Only publish requests occupy a broker thread; deliveries to subscribers do not. Range: 1 to 100000. Default: `64`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `64`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -2585,7 +2585,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). It has no effect with `storage: memory`. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
@@ -2656,7 +2656,7 @@ export type ScenarioFields<Short> = {
     /** Where the broker stores unconsumed events. Default: `"disk"`. */
     storage?: "disk" | "memory";
     /** Alias of `concurrency`. Default: `64`. */
-    threads?: number;
+    threads?: number | null;
     /** The broker's topics, keyed by name. Two brokers cannot use the same topic name. */
     topics: Record<string, {
       /** Delivery guarantee: whether an event is acknowledged before or after it is processed. Default: `"after"`. */
@@ -2693,10 +2693,10 @@ export type ScenarioFields<Short> = {
       } | null;
       /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. */
       max_deliveries?: number | null;
-      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
-      parallel?: number;
-      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber. Range: 1 to 10000. Default: `8`. */
-      partitions?: number;
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber, and by default follows the threads of the subscriber's instances instead. Range: 1 to 10000. Default: `8`. */
+      parallel?: number | null;
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber, and by default follows the threads of the subscriber's instances instead. Range: 1 to 10000. Default: `8`. */
+      partitions?: number | null;
       /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
       pause?: string | Shorthand<Short, 0>;
       /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
@@ -2709,17 +2709,17 @@ export type ScenarioFields<Short> = {
     /** Time that the broker takes to process one published event. Default: `"100us"`. */
     work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
-    workers?: number;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    workers?: number | null;
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `32`. */
-    concurrency_limit?: number;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    concurrency_limit?: number | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
@@ -2781,20 +2781,20 @@ export type ScenarioFields<Short> = {
     /** Time that the table takes to process one read. Default: `"1ms"`. */
     read?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `32`. */
-    threads?: number;
+    threads?: number | null;
     /** Alias of `concurrency`. Default: `32`. */
-    workers?: number;
+    workers?: number | null;
     /** Time that the table takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string | Shorthand<Short, 0>;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `32`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** A topic that confirms orders, such as payment approvals. The ledger reserves stock or funds only after it has received both the order's event (`reserve_on`) and its confirmation. The ledger waits for the confirmation event only in state machine mode (`rule: state`). */
     confirm_on?: string | null;
     /** A topic that confirms orders, such as payment approvals. The ledger reserves stock or funds only after it has received both the order's event (`reserve_on`) and its confirmation. The ledger waits for the confirmation event only in state machine mode (`rule: state`). */
@@ -2810,7 +2810,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Time to flush the ledger's changes to disk (fsync). Changes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
@@ -2884,7 +2884,7 @@ export type ScenarioFields<Short> = {
       to: string;
     } | null;
     /** Alias of `concurrency`. Default: `32`. */
-    threads?: number;
+    threads?: number | null;
     /** The state transitions of an order, each triggered by an event. */
     transitions?: {
       /** Whether this state transition reserves stock or funds, releases them, or does neither. Default: `"nothing"`. */
@@ -2901,16 +2901,16 @@ export type ScenarioFields<Short> = {
     /** Time that the ledger takes to process one event. Default: `"5ms"`. */
     work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `32`. */
-    workers?: number;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    workers?: number | null;
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `64`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -2922,7 +2922,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** A rate limiter that other nodes share and call to decide whether to admit a request. */
     kind: "limiter";
@@ -3024,12 +3024,12 @@ export type ScenarioFields<Short> = {
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Alias of `concurrency`. Default: `64`. */
-    threads?: number;
+    threads?: number | null;
     /** Time that the rate limiter takes to process one request. Default: `"200us"`. */
     work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
-    workers?: number;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    workers?: number | null;
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
@@ -3045,9 +3045,9 @@ export type ScenarioFields<Short> = {
     /** Maximum number of attempts at one compensating action before the orchestrator abandons the saga. Unlimited if omitted. Range: 1 to 1000. */
     compensations?: number | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Each request occupies one orchestrator thread until its saga or transaction ends. Range: 1 to 100000. Default: `256`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `256`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -3061,7 +3061,7 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Number of orchestrator or coordinator replicas; an alias of `replicas`. Range: 1 to 7. Default: `1`. */
     copies?: number;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Time to flush the transaction log to disk. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
@@ -3146,7 +3146,7 @@ export type ScenarioFields<Short> = {
       transaction: string;
     })[];
     /** Alias of `concurrency`. Default: `256`. */
-    threads?: number;
+    threads?: number | null;
     /** How long the orchestrator waits for the response to its first attempt at a transaction step. The step timeout doubles with each retry, and jitter lengthens each timeout by up to 50 %. A `timeout` or `deadline` on the orchestrator's call overrides the step timeout. Range: 1ms to 3600s. Default: `"1s"`. */
     timeout?: string | Shorthand<Short, 0>;
     /** Starts the compensations only after every running step has ended. Otherwise a compensation can overtake its step. It has no effect unless `protocol` is saga. It has no effect without `parallel_steps` or a saga deadline. Default: `false`. */
@@ -3154,8 +3154,8 @@ export type ScenarioFields<Short> = {
     /** The orchestrator's processing time before each transaction starts. Default: `"1ms"`. */
     work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `256`. */
-    workers?: number;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    workers?: number | null;
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
@@ -3166,7 +3166,7 @@ export type ScenarioFields<Short> = {
     balance?: number;
     /** A service to which the participant sends a write request before voting in two-phase commit (2PC). The participant votes to abort if its request to the `call` service fails. Aborting the transaction does not undo the participant's call to the service. A participant's `call` setting is not supported in sagas. */
     call?: string | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a remote `store` ignores `fsync`. It has no effect beside a remote `store`. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
@@ -3189,7 +3189,7 @@ export type ScenarioFields<Short> = {
     store?: string | null;
     /** The participant's processing time per command, before the disk write. Default: `"1ms"`. */
     work?: string | Shorthand<Short, 0>;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
@@ -3199,9 +3199,9 @@ export type ScenarioFields<Short> = {
     /** Invariants that every row must satisfy at the end of the run. Use end-of-run invariants for operations that span several transactions, such as sagas, whose intermediate states may violate an invariant. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. It has no effect without `transactions`. */
     at_rest?: (string | Shorthand<Short, 0>)[];
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A transaction occupies its database thread even while it waits for a lock. Range: 1 to 100000. Default: `100`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `100`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -3215,7 +3215,7 @@ export type ScenarioFields<Short> = {
     } | null;
     /** How long a transaction waits for a lock before it checks for a deadlock. With a timeout of 0, deadlocks are detected immediately. In PostgreSQL, `deadlock_timeout` defaults to 1 s. Range: 0s to 3600s. It has no effect without `transactions`. Default: `"0s"`. */
     deadlock_timeout?: string | Shorthand<Short, 0>;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Fencing tokens: the database aborts a transaction whose caller has lost its distributed lock to another caller. It has no effect without `transactions`. Default: `false`. */
     fencing?: boolean;
@@ -3421,8 +3421,8 @@ export type ScenarioFields<Short> = {
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
       heartbeat?: string | Shorthand<Short, 0>;
-      /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. Range: 0s to 3600s. Default: `"0s"`. */
-      lag?: string | Shorthand<Short, 0>;
+      /** Replication lag: how long the leader holds a log entry before sending it to the followers. If the leader fails, any log entries that it has not yet sent to a follower are lost in the failover. By default it is 20 ms with asynchronous replication, and 0 otherwise. Range: 0s to 3600s. */
+      lag?: string | Shorthand<Short, 0> | null;
       /** Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as through a reader endpoint. It has no effect with `reads: leader`. Default: `true`. */
       leader_reads?: boolean;
       /** The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`. Range: 1 to 9. Default: `1`. */
@@ -3456,7 +3456,7 @@ export type ScenarioFields<Short> = {
       exchange?: string | Shorthand<Short, 0>;
       /** Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
       hybrid_clock?: boolean;
-      /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"0s"`. */
+      /** Replication lag: how long a replica holds a write before sending it to the other replicas. Range: 0s to 3600s. Default: `"20ms"`. */
       lag?: string | Shorthand<Short, 0>;
       /** Multi-leader replication: every replica accepts writes and replicates them asynchronously. */
       mode: "multi-leader";
@@ -3510,7 +3510,7 @@ export type ScenarioFields<Short> = {
     /** Service time of one statement in a transaction. It has no effect without `transactions`. Default: `"200us"`. */
     statement?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `100`. */
-    threads?: number;
+    threads?: number | null;
     /** The transactions that the database can run, each defined by a name and a list of statements. */
     transactions?: Record<string, ({
       /** Reads these columns. Other columns are read on first use. */
@@ -3528,18 +3528,18 @@ export type ScenarioFields<Short> = {
     /** The columns of each database row, with their initial integer values. It has no effect without `transactions`. */
     values?: Record<string, number>;
     /** Alias of `concurrency`. Default: `100`. */
-    workers?: number;
+    workers?: number | null;
     /** Service time of a key-value write outside a transaction, excluding the fsync. Default: `"1ms"`. */
     write?: string | Shorthand<Short, 0>;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. The failover monitor promotes a follower when the leader fails; by default, the monitor itself fails only if a majority of the replicas' zones fail. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. A request does not occupy a thread while it waits for a lock. Range: 1 to 100000. Default: `64`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `64`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -3551,7 +3551,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Time that a lock service replica takes to write a granted lock to disk (fsync). A lock service with one replica keeps its locks in memory and never writes to disk. It has no effect with one replica, which keeps its locks in memory. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
@@ -3591,12 +3591,12 @@ export type ScenarioFields<Short> = {
     /** Number of replicas of the lock service. A replicated lock service uses Raft, and grants a lock only after a majority of its replicas have logged the grant. After a failover, every lock stays with its holder, and its lease is renewed for the full lease duration. Range: 1 to 9. Default: `1`. */
     replicas?: number;
     /** Alias of `concurrency`. Default: `64`. */
-    threads?: number;
+    threads?: number | null;
     /** Time that the lock service takes to process one request. Default: `"200us"`. */
     work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
-    workers?: number;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    workers?: number | null;
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
@@ -3604,9 +3604,9 @@ export type ScenarioFields<Short> = {
     /** Injected bug: the percentage of events that the event store wrongly applies twice to an entity's balance. The injected bug corrupts only the balances, not the stored events. Range: 0% to 100%. Default: `"0%"`. */
     bug?: string | Shorthand<Short, 0>;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `32`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -3618,7 +3618,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
@@ -3664,14 +3664,14 @@ export type ScenarioFields<Short> = {
     /** Number of events between snapshots of the event store. A snapshot holds the current state of every entity in the event store. If `snapshot_interval` is omitted, the event store writes no snapshots. Range: 1 to 1000000. */
     snapshots?: number | Shorthand<Short, "0" | "0s" | "0ms" | "0B"> | null;
     /** Alias of `concurrency`. Default: `32`. */
-    threads?: number;
+    threads?: number | null;
     /** Which snapshots the event store may load after a restart. It has no effect without `snapshot_interval`. Default: `"same-code"`. */
     trusts?: "same-code" | "any";
     /** Alias of `concurrency`. Default: `32`. */
-    workers?: number;
+    workers?: number | null;
     /** Time that the event store takes to process one write, excluding the disk flush (fsync). Default: `"1ms"`. */
     write?: string | Shorthand<Short, 0>;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
@@ -3683,9 +3683,9 @@ export type ScenarioFields<Short> = {
     /** The time, measured from the start of the run, at which the projection saves a checkpoint of its state and log offset. The projection saves the checkpoint at its first poll of the event store after the `checkpoint` time. A projection that loses its state in a crash or a `flush` fault replays only the events after its checkpoint. Without a checkpoint, rebuilding the projection replays the whole event log. Range: 0s to 86400s. */
     checkpoint?: string | Shorthand<Short, 0> | null;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `32`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `32`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -3697,7 +3697,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** The event store whose events the projection applies. */
     follows: string;
@@ -3743,22 +3743,22 @@ export type ScenarioFields<Short> = {
     /** Where the projection stores its state. Default: `"disk"`. */
     storage?: "disk" | "memory";
     /** Alias of `concurrency`. Default: `32`. */
-    threads?: number;
+    threads?: number | null;
     /** How long the projection waits for the event store to respond before it polls again. Range: 100us to 3600s. Default: `"1s"`. */
     timeout?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `32`. */
-    workers?: number;
+    workers?: number | null;
     /** A single availability zone, in place of `zones`. */
     zone?: string | Shorthand<Short, string[]>;
-    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. If the scenario names only one region, the default is the zone `a` of that region. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Aligns the timers of cluster members that start together, so that they send heartbeats and probes at the same time. Without synchronization, each member's heartbeat timer starts at a random offset. Default: `false`. */
     aligned_timers?: boolean;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `64`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -3808,7 +3808,7 @@ export type ScenarioFields<Short> = {
       /** How long a cluster member waits for the response to a direct ping before it asks other members to ping the same peer. The ping timeout must be shorter than the probe interval. Range: 1ms to 3600s. Default: `"300ms"`. */
       timeout?: string | Shorthand<Short, 0>;
     };
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Suspicion timeout: how long a cluster member stays suspected before it is declared failed. A suspected member counts as healthy again as soon as a message from it arrives. Range: 0s to 3600s. Default: `"0s"`. */
     grace?: string | Shorthand<Short, 0>;
@@ -3848,22 +3848,22 @@ export type ScenarioFields<Short> = {
     /** Number of cluster members. Range: 2 to 100. Default: `5`. */
     replicas?: number;
     /** Alias of `concurrency`. Default: `64`. */
-    threads?: number;
+    threads?: number | null;
     /** Aligns the timers of cluster members that start together, so that they send heartbeats and probes at the same time. Without synchronization, each member's heartbeat timer starts at a random offset. Default: `false`. */
     together?: boolean;
     /** Service time of a request at the cluster's leader. Default: `"1ms"`. */
     work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
-    workers?: number;
+    workers?: number | null;
     /** A single availability zone, in place of `zones`. */
     zone?: string | Shorthand<Short, string[]>;
-    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. If the scenario names only one region, the default is the zone `a` of that region. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
-    concurrency?: number;
+    concurrency?: number | null;
     /** Alias of `concurrency`. Default: `64`. */
-    concurrency_limit?: number;
+    concurrency_limit?: number | null;
     /** The connection limit of each instance, and the processing time that the instance spends accepting a connection. By default, an instance has no connection limit and spends no processing time accepting connections. It has no effect unless a call to this node has a connection pool (`connections`). */
     connections?: {
       /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
@@ -3875,7 +3875,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** A service registry that lists instances for service discovery. */
     kind: "registry";
@@ -3907,14 +3907,14 @@ export type ScenarioFields<Short> = {
       order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
     };
     /** Alias of `concurrency`. Default: `64`. */
-    threads?: number;
+    threads?: number | null;
     /** Time to live (TTL): how long a service instance stays in the registry after its last heartbeat. Range: 1ms to 86400s. Default: `"10s"`. */
     ttl?: string | Shorthand<Short, 0>;
     /** Time that the service registry takes to process one request. Default: `"200us"`. */
     work?: string | Shorthand<Short, 0>;
     /** Alias of `concurrency`. Default: `64`. */
-    workers?: number;
-    /** The availability zone in which all instances of this node run, written `region/zone`. Default: `"home/a"`. */
+    workers?: number | null;
+    /** The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string;
     /** Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones round-robin. */
     zones?: string[] | Shorthand<Short, string>;
@@ -3930,7 +3930,7 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
-    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
@@ -3953,7 +3953,7 @@ export type ScenarioFields<Short> = {
     to?: Record<string, number> | Shorthand<Short, string>;
     /** A single availability zone, in place of `zones`. */
     zone?: string | Shorthand<Short, string[]>;
-    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
+    /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. If the scenario names only one region, the default is the zone `a` of that region. */
     zones?: string[] | Shorthand<Short, string>;
   }>;
   /** SLOs (service level objectives) that the run must meet. */
@@ -4004,13 +4004,13 @@ export type ScenarioFields<Short> = {
   } | null;
   /** Named request types, such as `checkout` or `search`, each of which can have its own handler in a service. */
   requests?: Record<string, {
-    /** Whether requests of this type are reads or writes. Default: `"read"`. */
+    /** Whether requests of this type are reads or writes. If a read would reach an orchestrator, the default is `write`. Default: `"read"`. */
     does?: "read" | "write";
     /** Marks requests of this type as forged, meaning that they carry no valid credentials. Only a service with `authenticate` rejects forged requests; all other nodes execute them. Default: `false`. */
     forged?: boolean;
     /** Number of distinct keys that requests of this type access. If it keeps its default, the client's `mix.keys` applies. Range: 1 to 1000000. Default: `1000`. */
     keys?: number;
-    /** Whether requests of this type are reads or writes. Default: `"read"`. */
+    /** Whether requests of this type are reads or writes. If a read would reach an orchestrator, the default is `write`. Default: `"read"`. */
     operation?: "read" | "write";
     /** Priority of this request type in a priority queue. A priority queue serves requests with a higher priority first. Range: 0 to 9. It has no effect unless a node has `queueing: { order: priority }`. Default: `0`. */
     priority?: number;
@@ -4145,10 +4145,10 @@ export type ScenarioFields<Short> = {
   title?: string;
   /** Version of the scenario format. Range: 1 to 1. */
   v: number;
-  /** Warm-up period: requests made during this initial part of the run are excluded from the metrics. Range: 0s to 86400s. Default: `"0s"`. */
-  warm_up?: string | Shorthand<Short, 0>;
-  /** Alias of `warm_up`. Default: `"0s"`. */
-  warmup?: string | Shorthand<Short, 0>;
+  /** Warm-up period: requests made during this initial part of the run are excluded from the metrics. By default it lasts until every consensus cluster has elected its first leader, and is 0 without such a cluster. Range: 0s to 86400s. */
+  warm_up?: string | Shorthand<Short, 0> | null;
+  /** Alias of `warm_up`. */
+  warmup?: string | Shorthand<Short, 0> | null;
   /** The traffic that each client sends, keyed by client name. */
   workload: Record<string, {
     /** The arrival process: whether requests arrive at even intervals or at random (Poisson). Default: `"poisson"`. */
@@ -4163,7 +4163,7 @@ export type ScenarioFields<Short> = {
       keys?: number;
       /** Alias of `reads`. Default: `"80%"`. */
       read_ratio?: string | Shorthand<Short, 0>;
-      /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. It has no effect beside `requests`, whose `weight` and `operation` decide the read ratio. It has no effect beside a `journey`. Default: `"80%"`. */
+      /** Percentage of requests that are reads rather than writes. If a read would reach an orchestrator, the default is 0 %. Range: 0% to 100%. It has no effect beside `requests`, whose `weight` and `operation` decide the read ratio. It has no effect beside a `journey`. Default: `"80%"`. */
       reads?: string | Shorthand<Short, 0>;
       /** The request types that the client sends, each in proportion to its `weight`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];
@@ -4211,7 +4211,7 @@ export type ScenarioFields<Short> = {
       keys?: number;
       /** Alias of `reads`. Default: `"80%"`. */
       read_ratio?: string | Shorthand<Short, 0>;
-      /** Percentage of requests that are reads rather than writes. Range: 0% to 100%. It has no effect beside `requests`, whose `weight` and `operation` decide the read ratio. It has no effect beside a `journey`. Default: `"80%"`. */
+      /** Percentage of requests that are reads rather than writes. If a read would reach an orchestrator, the default is 0 %. Range: 0% to 100%. It has no effect beside `requests`, whose `weight` and `operation` decide the read ratio. It has no effect beside a `journey`. Default: `"80%"`. */
       reads?: string | Shorthand<Short, 0>;
       /** The request types that the client sends, each in proportion to its `weight`. If no request types are listed, the client sends generic reads and writes. */
       requests?: string[];

@@ -32,7 +32,8 @@ pub(super) fn connections(route: &Route<'_>) -> Alternatives {
     })
 }
 
-/// More partitions for the topics whose consumers a fault slows down, or else for all, and the threads that their consumers need for them.
+/// More partitions for the topics whose consumers a fault slows down, or else for all, and the threads that their consumers need for them. A queue
+/// without a limit of its own delivers more to consumers with more threads or replicas.
 pub(super) fn partitions(node: &Node<'_>) -> Alternatives {
     let system = node.system;
     let deliveries = system.calls().filter(|call| system.traits(call.from).calls_later);
@@ -44,6 +45,11 @@ pub(super) fn partitions(node: &Node<'_>) -> Alternatives {
         let names = topic.get("to").as_array().map_or(&[][..], Vec::as_slice);
         let mut consumers: Vec<_> = routes.iter().map(Route::callee).collect();
         consumers.retain(|consumer| names.iter().any(|name| name == consumer.name));
+        if !topic.has("parallel") {
+            let more_capacity =
+                |consumer: &Node<'_>| [threads(consumer), replicas(consumer)].concat();
+            return together(consumers.iter().map(more_capacity));
+        }
         let noun =
             if topic.get("delivery") == "log" { "partitions" } else { "parallel deliveries" };
         let mut alternatives =
