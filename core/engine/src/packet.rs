@@ -32,7 +32,7 @@ pub(crate) const FIRST_LOOPBACK_LINK: u32 = 1 << 31;
 #[derive(Clone, Copy, Debug)]
 pub struct Packet {
     /// The key from which the packet's random numbers, such as its latency, derive. It comes from the packet's call or distributed transaction.
-    pub fortune: RandomKey,
+    pub random_key: RandomKey,
     /// Index of the network link that carries the packet.
     pub link: u32,
     /// The id of the client request that the packet belongs to; `NO_REQUEST` if none.
@@ -203,7 +203,7 @@ impl SessionToken {
 #[derive(Clone, Copy, Debug)]
 pub struct Request {
     /// The key from which the call's random numbers derive.
-    pub fortune: RandomKey,
+    pub random_key: RandomKey,
     /// The caller's id for the call.
     pub call: CallId,
     /// Index of the network link on which the request arrived.
@@ -235,9 +235,9 @@ pub struct Request {
 
 impl Request {
     /// Creates an untraced read that belongs to no call or client request, as a template for probes, replica jobs and handshakes.
-    pub fn synthetic(fortune: RandomKey) -> Self {
+    pub fn synthetic(random_key: RandomKey) -> Self {
         Self {
-            fortune,
+            random_key,
             call: CallId::default(),
             link: 0,
             request: crate::vocabulary::NO_REQUEST,
@@ -263,7 +263,7 @@ impl Request {
     /// Wraps the request in a packet. The simulation adds the session versions when it sends the packet.
     pub fn packet(&self) -> Packet {
         Packet {
-            fortune: self.fortune,
+            random_key: self.random_key,
             link: self.link,
             request: self.request,
             attempt: self.attempt,
@@ -289,7 +289,7 @@ impl Request {
     /// The packet that tells the caller that work on this request has started.
     pub fn begun(&self) -> Packet {
         Packet {
-            fortune: self.fortune,
+            random_key: self.random_key,
             link: self.link ^ 1,
             request: self.request,
             attempt: self.attempt,
@@ -308,7 +308,7 @@ impl Request {
     pub fn answer(&self, outcome: Outcome, value: u32, seen: u32) -> Packet {
         let kind = if outcome.is_success() { MessageKind::Success } else { MessageKind::Failure };
         Packet {
-            fortune: self.fortune,
+            random_key: self.random_key,
             // The two directions of a link have adjacent numbers, see `RoutePlan::link`.
             link: self.link ^ 1,
             request: self.request,

@@ -26,13 +26,13 @@ pub const NO_REQUEST: u32 = u32::MAX;
 macro_rules! words {
     (
         $(#[doc = $about:literal])+
-        $(#[derive($derived:ident)])?
+        $(#[derive($($derived:path),+)])?
         pub enum $name:ident {
             $( $(#[doc = $help:literal])+ $(#[$default:meta])? $variant:ident = $word:literal, )+
         }
     ) => {
         $(#[doc = $about])+
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug $(, $derived)?)]
+        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug $($(, $derived)+)?)]
         pub enum $name {
             $( $(#[doc = $help])+ $(#[$default])? $variant, )+
         }
@@ -66,6 +66,7 @@ pub use reports::{ReplicaRole, ReportName};
 
 words! {
     /// Kind of a message.
+    #[derive(serde::Serialize, serde::Deserialize)]
     pub enum MessageKind {
         /// A request for a read.
         Read = "read",

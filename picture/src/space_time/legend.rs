@@ -39,15 +39,15 @@ type Entry = (String, Box<dyn Fn(Point) -> Element>);
 
 fn entries(diagram: &SpaceTime) -> Vec<Entry> {
     let mut entries: Vec<Entry> = Vec::new();
-    let mut kinds: Vec<&str> = Vec::new();
+    let mut kinds = Vec::new();
     for message in &diagram.messages {
-        if !kinds.contains(&message.kind.as_str()) {
-            kinds.push(&message.kind);
+        if !kinds.contains(&message.kind) {
+            kinds.push(message.kind);
         }
     }
     for kind in kinds {
         let class = color_class(kind);
-        entries.push((kind.to_owned(), Box::new(move |at| message_line(class, at))));
+        entries.push((kind.word().to_owned(), Box::new(move |at| message_line(class, at))));
     }
     let is_lost = |fate: &DeliveryStatus| matches!(fate, DeliveryStatus::Lost { .. });
     if diagram.messages.iter().any(|message| is_lost(&message.fate)) {

@@ -2,6 +2,7 @@
 
 use netsplit_analysis::views::{CausalRelation, DeliveryStatus, MessageArrow};
 use netsplit_base::sort;
+use netsplit_engine::vocabulary::MessageKind;
 
 use super::Painter;
 use crate::geometry::Point;
@@ -16,14 +17,14 @@ const STUB_LENGTH: f64 = 15.0;
 const LOST_GAP: f64 = 9.0;
 
 /// The class that gives a kind of message its colour.
-pub(super) fn color_class(kind: &str) -> &'static str {
+pub(super) fn color_class(kind: MessageKind) -> &'static str {
     match kind {
-        "read" => "p-way-read",
-        "write" => "p-way-write",
-        "success" => "p-way-success",
-        "failure" => "p-way-failure",
-        "heartbeat" => "p-way-quiet",
-        "vote" => "p-way-vote",
+        MessageKind::Read => "p-way-read",
+        MessageKind::Write => "p-way-write",
+        MessageKind::Success => "p-way-success",
+        MessageKind::Failure => "p-way-failure",
+        MessageKind::Heartbeat => "p-way-quiet",
+        MessageKind::Granted => "p-way-vote",
         _ => "p-way-peer",
     }
 }
@@ -60,7 +61,7 @@ impl Painter<'_> {
             DeliveryStatus::Flying { .. } => " p-way-open",
             DeliveryStatus::Received { .. } | DeliveryStatus::Lost { .. } => "",
         };
-        let line_class = format!("p-way {}{dash_class}", color_class(&message.kind));
+        let line_class = format!("p-way {}{dash_class}", color_class(message.kind));
         let mut children =
             vec![Element::line("p-reach", from, to), Element::line(line_class, from, to)];
         if (to.x - end.x).abs() < 0.5 {
@@ -96,7 +97,7 @@ impl Painter<'_> {
 /// The marker at the end of a message: an arrowhead if it was delivered, or a cross if it was lost.
 fn end_marker(message: &MessageArrow, start: Point, end: Point) -> Option<Element> {
     match message.fate {
-        DeliveryStatus::Received { .. } => Some(arrow_head(color_class(&message.kind), start, end)),
+        DeliveryStatus::Received { .. } => Some(arrow_head(color_class(message.kind), start, end)),
         DeliveryStatus::Lost { .. } => Some(lost_marker(end)),
         DeliveryStatus::Flying { .. } => None,
     }

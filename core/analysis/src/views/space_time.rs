@@ -4,7 +4,7 @@ use netsplit_base::panel::Tone;
 use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::vocabulary::{NO_REQUEST, Verb};
+use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Verb};
 use serde::{Deserialize, Serialize};
 
 use super::causal_trace::{CausalTrace, DeliveryOutcome, Event, EventKind, Message};
@@ -61,8 +61,8 @@ pub struct MessageArrow {
     pub sent: f64,
     /// The delivery outcome.
     pub fate: DeliveryStatus,
-    /// The message type, such as `read`, `write`, `success`, `failure` or `vote`.
-    pub kind: String,
+    /// The message type.
+    pub kind: MessageKind,
     /// The id of the client request that the message belongs to, if any.
     pub request: Option<u32>,
     /// A one-sentence description of the message.
@@ -260,7 +260,7 @@ impl Viewer {
                 DeliveryOutcome::Lost(at) => DeliveryStatus::Lost { at: at.as_secs() },
                 DeliveryOutcome::Flying(until) => DeliveryStatus::Flying { until: until.as_secs() },
             },
-            kind: message.kind.word().to_owned(),
+            kind: message.kind,
             request: (message.request != NO_REQUEST).then_some(message.request),
             says: self.describe_message(message),
             tie,

@@ -127,11 +127,11 @@ impl DrawKey {
         Self(ordinal)
     }
 
-    /// Creates a key for one step (`leg`) of a call attempt, such as sending a message. `fortune` identifies the call's random stream.
+    /// Creates a key for one step (`leg`) of a call attempt, such as sending a message. `random_key` identifies the call's random stream.
     ///
     /// The attempt and leg are XOR-ed into the request's key. A resulting collision is as unlikely as any other 64-bit collision.
-    pub const fn leg(fortune: RandomKey, attempt: u16, leg: u16) -> Self {
-        Self(fortune.0 ^ (attempt as u64) << 48 ^ (leg as u64) << 32)
+    pub const fn leg(random_key: RandomKey, attempt: u16, leg: u16) -> Self {
+        Self(random_key.0 ^ (attempt as u64) << 48 ^ (leg as u64) << 32)
     }
 }
 

@@ -185,7 +185,7 @@ impl Runtime for InnerRuntime<'_> {
         send(to: u32, ordinal: u32, kind: MessageKind, letter: PayloadHandle);
         converse(conversation: u64, way: Address, kind: MessageKind, letter: PayloadHandle);
         conversation(conversation: u64) -> Option<&mut TransactionMessages>;
-        begin_conversation(conversation: u64, fortune: RandomKey, traced: bool);
+        begin_conversation(conversation: u64, random_key: RandomKey, traced: bool);
         begin_own_conversation(conversation: u64);
         set_random_key(key: Option<RandomKey>);
         transaction_key(transaction: u64, step: u32, stage: u8) -> Option<RandomKey>;

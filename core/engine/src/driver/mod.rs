@@ -273,7 +273,7 @@ pub trait Runtime {
     fn conversation(&mut self, conversation: u64) -> Option<&mut TransactionMessages>;
 
     /// Starts the message bookkeeping ([`TransactionMessages`]) for a request's distributed transaction. Does nothing if the id is already in use.
-    fn begin_conversation(&mut self, conversation: u64, fortune: RandomKey, traced: bool);
+    fn begin_conversation(&mut self, conversation: u64, random_key: RandomKey, traced: bool);
 
     /// Like [`Runtime::begin_conversation`], for messages that no request caused. Their random numbers derive from the process's name.
     fn begin_own_conversation(&mut self, conversation: u64);

@@ -14,7 +14,7 @@ const OPERATION: Entity = Entity::named("operation");
 
 /// The key of one attempt of a request. `stage` tells apart the uses of that attempt, such as its log records.
 pub fn request_key(request: &Request, stage: u16) -> RandomKey {
-    request.fortune.call(OPERATION, u64::from(request.attempt) << 16 | u64::from(stage))
+    request.random_key.call(OPERATION, u64::from(request.attempt) << 16 | u64::from(stage))
 }
 
 /// Runs `action`, whose message to a replica, sync, job or background call draws by `key`, if there is one.

@@ -111,7 +111,7 @@ impl Relay {
         let event_id = self.lanes.get(&lane_of(request.key))?.in_flight_event?;
         let pending = self.events.get(&event_id)?;
         let attempt = self.seat.attempt(pending.attempts);
-        ((pending.event.request.fortune, attempt) == (request.fortune, request.attempt))
+        ((pending.event.request.random_key, attempt) == (request.random_key, request.attempt))
             .then_some(event_id)
     }
 

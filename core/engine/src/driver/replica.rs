@@ -450,7 +450,7 @@ impl<P: Protocol> Driver for Replica<P> {
         // The protocols have no error response, so the sender of a failed request repeats it or times out.
         if let Some(message) = run.letters().open(letter)
             && !(is_request(packet.kind) && run.fails_peer_request(packet))
-            && let Some(input) = self.admit_message(from, message, Some(packet.fortune), run)
+            && let Some(input) = self.admit_message(from, message, Some(packet.random_key), run)
         {
             self.step(input, run);
         }

@@ -10,7 +10,7 @@ use netsplit_machines::transactions::saga::Phase;
 #[derive(Clone, Copy, Debug)]
 pub struct TransactionMessages {
     /// The key from which the messages' random numbers derive, inherited from the call that started the transaction.
-    pub fortune: RandomKey,
+    pub random_key: RandomKey,
     /// True if the transaction's messages are recorded in the trace.
     pub traced: bool,
     /// Number of messages sent so far, as `[to participants, from participants]`.
@@ -24,9 +24,16 @@ pub struct TransactionMessages {
 }
 
 impl TransactionMessages {
-    /// Creates the state of a transaction that has sent no messages yet. The messages' random numbers derive from the key `fortune`.
-    pub fn new(fortune: RandomKey, traced: bool) -> Self {
-        Self { fortune, traced, letters: [0; 2], last_command: None, attempt: 0, furthest_phase: 0 }
+    /// Creates the state of a transaction that has sent no messages yet. The messages' random numbers derive from the key `random_key`.
+    pub fn new(random_key: RandomKey, traced: bool) -> Self {
+        Self {
+            random_key,
+            traced,
+            letters: [0; 2],
+            last_command: None,
+            attempt: 0,
+            furthest_phase: 0,
+        }
     }
 
     /// Records a saga's phase. Returns true if the phase is later than every phase recorded before.

@@ -49,7 +49,7 @@ pub(crate) struct MessageRng {
     /// The hashed name of the message's route (caller-to-callee edge).
     pub entity: Entity,
     /// The key from which the call's random numbers derive.
-    pub fortune: RandomKey,
+    pub random_key: RandomKey,
     /// The attempt number of the message's call.
     pub attempt: u16,
     /// True if the message is a response; false if it is a request.
@@ -109,7 +109,11 @@ impl MessageRng {
     /// The message's random number for `purpose`. Each `try_number` gives an independent number, as for a retransmission.
     pub(crate) fn draw(self, purpose: Purpose, try_number: u32) -> netsplit_base::random::Draw {
         let draw_index = (try_number << 1) as u16 | u16::from(self.answer);
-        self.luck.draw(self.entity, purpose, DrawKey::leg(self.fortune, self.attempt, draw_index))
+        self.luck.draw(
+            self.entity,
+            purpose,
+            DrawKey::leg(self.random_key, self.attempt, draw_index),
+        )
     }
 }
 
@@ -371,7 +375,7 @@ mod tests {
         MessageRng {
             luck: Rng::new(Seed(1)),
             entity,
-            fortune: stream_key,
+            random_key: stream_key,
             attempt: 1,
             answer: false,
         }

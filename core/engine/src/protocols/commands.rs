@@ -11,7 +11,7 @@ pub(super) fn command_of(request: &Request) -> ClientCommand<Command, u32> {
     let key = request.key;
     let value = request.written();
     let execute = |command| ClientCommand::Execute {
-        stamp: Some(CommandId { session: request.fortune.as_u64(), sequence: 0, unanswered: 0 }),
+        stamp: Some(CommandId { session: request.random_key.as_u64(), sequence: 0, unanswered: 0 }),
         command,
     };
     match request.verb {

@@ -189,7 +189,7 @@ impl Simulation {
                 out.record_received(&packet);
                 let (tag, value, versions) = self.clients.versions.unpack(tag, value);
                 let request = Request {
-                    fortune: packet.fortune,
+                    random_key: packet.random_key,
                     call,
                     link: packet.link,
                     request: packet.request,

@@ -148,7 +148,7 @@ impl Runtime for DriverRuntime<'_> {
         let traced = self.simulation.is_traced(entity, DrawKey::leg(stream_key, 1, 0));
         self.simulation.recorder.attempt(self.simulation.now, route, true);
         self.simulation.send(Packet {
-            fortune: stream_key,
+            random_key: stream_key,
             link,
             request: NO_REQUEST,
             // The low 16 bits suffice to distinguish the messages in flight on one link.
@@ -194,11 +194,11 @@ impl Runtime for DriverRuntime<'_> {
         self.simulation.transport.conversation(conversation)
     }
 
-    fn begin_conversation(&mut self, conversation: u64, fortune: RandomKey, traced: bool) {
+    fn begin_conversation(&mut self, conversation: u64, random_key: RandomKey, traced: bool) {
         self.simulation.transport.begin_conversation(
             conversation,
-            TransactionMessages::new(fortune, traced),
-            Some(OperationKeys::new(fortune)),
+            TransactionMessages::new(random_key, traced),
+            Some(OperationKeys::new(random_key)),
         );
     }
 
@@ -444,7 +444,7 @@ impl Runtime for DriverRuntime<'_> {
         };
         rate > 0.0
             && !is_probe()
-            && self.draw(Purpose::Error, DrawKey::leg(packet.fortune, 0, 0)).chance(rate)
+            && self.draw(Purpose::Error, DrawKey::leg(packet.random_key, 0, 0)).chance(rate)
     }
 
     fn fails_candidacy(&self, timeout: TimerKey) -> bool {

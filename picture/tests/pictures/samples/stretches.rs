@@ -115,7 +115,18 @@ fn bar(request: u32, from: f64, duration: f64) -> Bar {
 /// Messages along a chain of processes, with every delivery outcome.
 pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
     let mut rng = Rng(23);
-    let kinds = ["read", "success", "write", "failure", "vote", "heartbeat", "entries"];
+    let kinds = {
+        use netsplit_engine::vocabulary::MessageKind as Kind;
+        [
+            Kind::Read,
+            Kind::Success,
+            Kind::Write,
+            Kind::Failure,
+            Kind::Granted,
+            Kind::Heartbeat,
+            Kind::Entries,
+        ]
+    };
     let tie = |number: u32| match number {
         _ if !has_selection => CausalRelation::Apart,
         12 => CausalRelation::Chosen,
@@ -138,7 +149,7 @@ pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
                 7 => DeliveryStatus::Flying { until: at + 1.0 },
                 _ => DeliveryStatus::Received { at },
             },
-            kind: kinds[number as usize % kinds.len()].to_owned(),
+            kind: kinds[number as usize % kinds.len()],
             request: Some(number),
             says: format!("message {number}"),
             tie: tie(number),

@@ -12,7 +12,7 @@ use crate::vocabulary::{MessageKind, Outcome};
 
 /// The key of the random draws for one attempt of a command.
 fn draw_key(packet: &Packet) -> DrawKey {
-    DrawKey::leg(packet.fortune, packet.attempt, 0)
+    DrawKey::leg(packet.random_key, packet.attempt, 0)
 }
 
 /// The orchestrator or coordinator process that sent a command.
@@ -155,6 +155,6 @@ pub fn accepts(transaction: u64, step: u32, rejection_rate: f64, run: &mut dyn R
     let Some(conversation) = run.conversation(transaction) else {
         return true;
     };
-    let key = DrawKey::leg(conversation.fortune, 0, step as u16);
+    let key = DrawKey::leg(conversation.random_key, 0, step as u16);
     !run.draw(Purpose::Refusal, key).chance(rejection_rate)
 }

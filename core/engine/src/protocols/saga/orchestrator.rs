@@ -153,11 +153,11 @@ impl OrchestratorDriver {
             && let Some(records) = self.archive.get(saga)
         {
             // A retry of a finished saga must get the logged outcome, and must not run the steps again.
-            let mut machine = Orchestrator::recover(self.settings.patience, &records, &mut outputs);
+            let mut machine = Orchestrator::recover(self.settings.machine, &records, &mut outputs);
             action(&mut machine, &mut outputs);
             return self.execute_outputs(outputs, None, run);
         }
-        self.machine.configure(self.settings.patience);
+        self.machine.configure(self.settings.machine);
         action(&mut self.machine, &mut outputs);
         let new_state = self.machine.state(saga);
         let has_new_phase = old_state.phase != new_state.phase;
@@ -198,7 +198,7 @@ impl OrchestratorDriver {
             Output::CancelTimer(saga) => {
                 self.cancel_timer(saga);
                 // No compensation has replaced the actions that were still running.
-                if !self.settings.patience.undo.compensates_unknown {
+                if !self.settings.machine.undo.compensates_unknown {
                     self.time_out_commands(saga, run);
                 }
             }
@@ -339,7 +339,7 @@ impl OrchestratorDriver {
             | Record::Compensated { saga, .. } => *saga,
         });
         let mut outputs = Vec::new();
-        self.machine = Orchestrator::recover(self.settings.patience, &records, &mut outputs);
+        self.machine = Orchestrator::recover(self.settings.machine, &records, &mut outputs);
         let phases: Vec<_> = self.machine.phases().collect();
         for (saga, phase) in phases {
             self.track_phase(saga, Some(phase));
@@ -393,7 +393,7 @@ impl Driver for OrchestratorDriver {
             return run.reply(task, Outcome::Success, in_progress);
         }
         let saga = self.saga_id(request.request);
-        run.begin_conversation(saga, request.fortune, request.traced);
+        run.begin_conversation(saga, request.random_key, request.traced);
         if self.machine.state(saga).phase.is_none() && self.archive.get(saga).is_none() {
             self.start_saga_timeout(saga, run);
         }

@@ -17,7 +17,7 @@ pub struct OrchestratorSettings {
     pub node: u16,
     /// The timeouts and retry limits of commands, and the undo policy.
     #[doc(alias = "timeouts")]
-    pub patience: saga::SagaSettings,
+    pub machine: saga::SagaSettings,
     /// The saga timeout: a saga that is still running after this duration begins to compensate. `None` for no timeout.
     pub limit: Option<Span>,
     /// True if all steps run in parallel.
@@ -109,8 +109,8 @@ impl OrchestratorSettings {
     }
 
     /// The maximum time that all attempts of one action can take. A saga without progress for longer is stuck.
-    pub fn patience_with_an_action(&self) -> Span {
-        let saga::SagaSettings { timeout, longest, attempts, .. } = self.patience;
+    pub fn action_timeout(&self) -> Span {
+        let saga::SagaSettings { timeout, longest, attempts, .. } = self.machine;
         let attempt_timeout =
             |attempt: u32| (timeout * (1 << attempt.min(32))).min(longest).scaled(1.5);
         let total_timeout =

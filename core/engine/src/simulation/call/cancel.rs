@@ -35,7 +35,7 @@ impl Simulation {
         let link = self.shape.routes[call.route as usize].link(caller_replica, attempt.callee);
         // The cancellation reuses the request's random draws, so it cannot overtake the request.
         let packet = Packet {
-            fortune: context.stream_key,
+            random_key: context.stream_key,
             link,
             request: context.request,
             attempt: attempt.number,

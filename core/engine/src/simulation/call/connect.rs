@@ -181,7 +181,7 @@ impl Simulation {
         let sequence = self.processes[sender].connections.next_sequence();
         let stream_key = RandomKey::of_request(entity, link, sequence);
         self.send(Packet {
-            fortune: stream_key,
+            random_key: stream_key,
             link,
             request: NO_REQUEST,
             attempt: 0,

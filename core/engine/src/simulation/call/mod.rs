@@ -210,7 +210,7 @@ impl Simulation {
         let timeout = deadline.limit(self.local_now(process), settings.timeout);
         let caller_replica = self.shape.processes[process as usize].replica;
         let request = Request {
-            fortune: context.stream_key,
+            random_key: context.stream_key,
             call: id,
             link: self.shape.routes[route as usize].link(caller_replica, callee),
             request: context.request,

@@ -87,7 +87,7 @@ impl Simulation {
             endpoint: call.target.endpoint,
             is_original: previous_calls == 0,
             traced: saga.traced,
-            ..self.background_context(process, &call.outbound_call(number), Some(saga.fortune))
+            ..self.background_context(process, &call.outbound_call(number), Some(saga.random_key))
         };
         let operation = call.key.step * 2 + u32::from(call.compensates);
         let call_site = u64::from(previous_calls) << 32 | u64::from(operation);

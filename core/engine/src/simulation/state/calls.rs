@@ -136,11 +136,11 @@ impl Calls {
     #[inline]
     pub(crate) fn lineage_of(&self, request: &Request) -> RandomKey {
         if !self.may_repeat {
-            return request.fortune;
+            return request.random_key;
         }
         let lineage = self.by_id.get(request.call).map(Call::lineage);
         let lineage = lineage.or_else(|| self.ended_lineages.get(&request.call).copied());
-        lineage.unwrap_or(request.fortune)
+        lineage.unwrap_or(request.random_key)
     }
 
     /// Keeps the lineage (retry identity) of a removed call, unless its only request is known to have arrived.

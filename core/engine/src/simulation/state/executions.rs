@@ -30,7 +30,7 @@ impl WriteExecutions {
     /// Records an acknowledged write. Returns true if it is a duplicate.
     pub(crate) fn record_ack(&mut self, task: &Task, once_per_call: bool) -> bool {
         let key = task.request.key;
-        (!once_per_call || self.acked_calls.insert((task.request.fortune, key)))
+        (!once_per_call || self.acked_calls.insert((task.request.random_key, key)))
             && !self.acked_writes.insert((task.lineage, key))
     }
 
@@ -40,7 +40,7 @@ impl WriteExecutions {
             request: task.request.request,
             store,
             write: (task.lineage, task.request.key),
-            call: once_per_call.then_some(task.request.fortune),
+            call: once_per_call.then_some(task.request.random_key),
         });
     }
 

@@ -124,8 +124,10 @@ impl Task {
     pub(crate) fn subtask(&self, fork: &Fork, index: u32) -> Self {
         const SUBTASK_ENTITY: Entity = Entity::named("subtask");
         let key = u64::from(self.op_index) << 32 | u64::from(index);
-        let request =
-            Request { fortune: self.request.fortune.call(SUBTASK_ENTITY, key), ..self.request };
+        let request = Request {
+            random_key: self.request.random_key.call(SUBTASK_ENTITY, key),
+            ..self.request
+        };
         let lineage = self.lineage.call(SUBTASK_ENTITY, key);
         let is_awaited = fork.waits && !self.is_detached();
         Self {
@@ -211,7 +213,7 @@ impl Task {
             payload.pack()
         };
         CallContext {
-            stream_key: request.fortune,
+            stream_key: request.random_key,
             lineage: self.lineage,
             request: request.request,
             key: request.key,

@@ -233,7 +233,7 @@ impl Tasks {
     pub(crate) fn call_context(&self, id: TaskId) -> Option<(u16, CallContext)> {
         let Task { request, lineage, .. } = self.by_id.get(id)?;
         let context = CallContext {
-            stream_key: request.fortune,
+            stream_key: request.random_key,
             lineage: *lineage,
             request: request.request,
             key: request.key,

@@ -73,7 +73,7 @@ impl<'a> LinkContext<'a> {
         let message_rng = MessageRng {
             luck: self.rng,
             entity: shape.routes[route].entity,
-            fortune: packet.fortune,
+            random_key: packet.random_key,
             attempt: packet.attempt_key(),
             answer: packet.kind.is_response(),
         };
@@ -374,14 +374,14 @@ impl Transport {
         *message_count += 1;
         let directed = |label: u64| label << 1 | u64::from(address.back);
         // The calling replica is no part of the key, so a transaction keeps its numbers under another leader.
-        let fortune = match keys {
+        let random_key = match keys {
             Some(keys) => {
                 keys.next_attempt(route.entity, directed(u64::from(callee) << 8 | kind as u64))
             }
-            None => conversation.fortune.call(route.entity, directed(u64::from(*message_count))),
+            None => conversation.random_key.call(route.entity, directed(u64::from(*message_count))),
         };
         Some(Packet {
-            fortune,
+            random_key,
             link: route.link(address.caller, callee) ^ u32::from(address.back),
             request: id as u32,
             attempt: conversation.attempt,

@@ -89,7 +89,7 @@ impl Task {
     /// The key for a draw of this attempt at the current instruction.
     #[inline]
     pub(super) fn draw_key(&self) -> DrawKey {
-        DrawKey::leg(self.request.fortune, self.request.attempt, self.op_index)
+        DrawKey::leg(self.request.random_key, self.request.attempt, self.op_index)
     }
 
     /// A key that is the same for all calls, retries, events and redeliveries that one client request causes.

@@ -182,18 +182,19 @@ impl Simulation {
     /// Draws the outcome of a `fail` step. Permanent failures are the same for every attempt.
     fn draw_failure(&self, task: &Task, failures: &Failures) -> Option<Outcome> {
         let node = self.processes[task.process].node;
-        let draw_outcome = |outcomes: &[(Outcome, f64)], fortune, attempt| {
-            let key = DrawKey::leg(fortune, attempt, task.op_index);
+        let draw_outcome = |outcomes: &[(Outcome, f64)], random_key, attempt| {
+            let key = DrawKey::leg(random_key, attempt, task.op_index);
             let entity = self.shape.entities[node as usize];
             let uniform = self.rng.draw(entity, Purpose::Fail, key).uniform();
             let selected_entry = outcomes.iter().find(|(_, threshold)| uniform < *threshold);
             selected_entry.map(|(outcome, _)| *outcome)
         };
-        let fortune = task.request.fortune;
+        let random_key = task.request.random_key;
         // Key the draw by event, so that every redelivery has the same outcome.
-        let permanent_key = task.request.event().map_or(fortune, |_| task.lineage);
+        let permanent_key = task.request.event().map_or(random_key, |_| task.lineage);
         let permanent_failure = draw_outcome(&failures.lasting, permanent_key, 0);
-        permanent_failure.or_else(|| draw_outcome(&failures.passing, fortune, task.request.attempt))
+        permanent_failure
+            .or_else(|| draw_outcome(&failures.passing, random_key, task.request.attempt))
     }
 
     /// Continues after an instruction, or handles its failure.

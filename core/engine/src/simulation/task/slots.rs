@@ -17,7 +17,7 @@ impl Simulation {
     /// Accepts a request at a running process.
     pub(in crate::simulation) fn accept_request(&mut self, request: Request) {
         let process = self.receiver(request.link);
-        let key = DrawKey::leg(request.fortune, request.attempt, 0);
+        let key = DrawKey::leg(request.random_key, request.attempt, 0);
         if self.should_fail(process, key) && !self.is_exempt_from_error_rate(process, &request, key)
         {
             return self.send(request.response(Outcome::Error, 0));
@@ -53,7 +53,7 @@ impl Simulation {
         request: Request,
         endpoint: u16,
     ) {
-        if self.should_fail(process, DrawKey::leg(request.fortune, request.attempt, 0)) {
+        if self.should_fail(process, DrawKey::leg(request.random_key, request.attempt, 0)) {
             return self.send(request.response(Outcome::Error, 0));
         }
         let mut task = self.new_task(process, Request { endpoint, ..request });

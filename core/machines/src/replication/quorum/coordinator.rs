@@ -499,7 +499,7 @@ impl<T: Clone> Coordinator<T> {
         operation.send_to_spares(round, &self.reachability, out);
         let is_write_phase = operation.phase.version_to_write().is_some();
         let timer = Timer::Silence { round, writes: is_write_phase };
-        out.push(Output::timer(timer, operation.settings.patience));
+        out.push(Output::timer(timer, operation.settings.replica_timeout));
     }
 
     /// Marks unresponsive processes as unreachable, and falls back to spares. With read routing, sends a speculative read to one more replica instead.
@@ -525,7 +525,11 @@ impl<T: Clone> Coordinator<T> {
         let silent_processes =
             unanswered.iter().copied().chain(operation.spare_assignments.spares_for(&unanswered));
         for process in silent_processes {
-            self.reachability.mark_unreachable_if_silent(now, process, operation.settings.patience);
+            self.reachability.mark_unreachable_if_silent(
+                now,
+                process,
+                operation.settings.replica_timeout,
+            );
         }
         self.fall_back_to_spares(round, out);
     }

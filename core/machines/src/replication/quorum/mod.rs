@@ -23,7 +23,7 @@
 //!
 //! ```text
 //! coordinator      replica 2       spare 3
-//!   | Write x=5        X             |      no response within `patience`: replica 2 is unreachable
+//!   | Write x=5        X             |      no response within `replica_timeout`: replica 2 is unreachable
 //!   |------ Hint for 2: x=5 -------->|      counts as the third of N
 //!   |                  |<-- Write ---|      replica 2 is back, and receives the missed writes
 //! ```
@@ -114,7 +114,7 @@ pub struct QuorumSettings {
     pub spares: u32,
     /// How long a coordinator waits for a process before considering it unreachable and falling back to a spare node (sloppy quorum). Default:
     /// 100 ms.
-    pub patience: Span,
+    pub replica_timeout: Span,
     /// Interval between hinted handoff attempts; `None` disables handoff. Default: 1 s.
     pub handoff: Option<Span>,
     /// Interval between Merkle tree comparisons. Default: `None`, which disables anti-entropy.
@@ -145,7 +145,7 @@ impl Default for QuorumSettings {
             dependencies: false,
             timeout: Span::from_millis(1_000),
             spares: 0,
-            patience: Span::from_millis(100),
+            replica_timeout: Span::from_millis(100),
             handoff: Some(Span::from_millis(1_000)),
             anti_entropy: None,
             regions: Regions::default(),

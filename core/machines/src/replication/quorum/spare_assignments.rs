@@ -1,6 +1,6 @@
 //! A coordinator's failure detection, and its choice of spares in a sloppy quorum.
 //!
-//! A process is unreachable once it has missed a request and sent nothing for `patience`. Unreachable replicas still receive requests, so
+//! A process is unreachable once it has missed a request and sent nothing for `replica_timeout`. Unreachable replicas still receive requests, so
 //! their first response clears the mark.
 
 use netsplit_base::collections::{SortedMap, SortedSet};

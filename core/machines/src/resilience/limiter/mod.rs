@@ -69,10 +69,10 @@ impl RateLimiter {
         }
     }
 
-    /// Requests admission for a call that can wait up to `patience`. Only a token bucket delays calls.
-    pub fn take(&mut self, now: Instant, patience: Span) -> Grant {
+    /// Requests admission for a call that can wait up to `max_wait`. Only a token bucket delays calls.
+    pub fn take(&mut self, now: Instant, max_wait: Span) -> Grant {
         match self {
-            Self::Bucket(bucket) => bucket.take(now, patience),
+            Self::Bucket(bucket) => bucket.take(now, max_wait),
             Self::Window(window) => window.take(now),
         }
     }

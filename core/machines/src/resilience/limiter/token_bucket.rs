@@ -51,14 +51,14 @@ impl TokenBucket {
         self.settings = settings;
     }
 
-    /// Requests a token for a call that can wait up to `patience`, capped by [`TokenBucketSettings::wait`].
-    pub fn take(&mut self, now: Instant, patience: Span) -> Grant {
+    /// Requests a token for a call that can wait up to `max_wait`, capped by [`TokenBucketSettings::wait`].
+    pub fn take(&mut self, now: Instant, max_wait: Span) -> Grant {
         let TokenBucketSettings { interval, burst, wait } = self.settings;
         let full_at = self.full_at.max(now);
         // A token is available while the bucket is at most `burst - 1` tokens short of full.
         let burst_tolerance = interval * u64::from(burst.saturating_sub(1));
         let token_delay = (full_at - now) - burst_tolerance;
-        if token_delay > wait.min(patience) {
+        if token_delay > wait.min(max_wait) {
             return Grant::Denied(token_delay);
         }
         self.full_at = full_at + interval;

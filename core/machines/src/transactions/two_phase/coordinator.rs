@@ -89,7 +89,7 @@ impl<C: Clone, T> Coordinator<C, T> {
     /// Starts the coordinator from its log, resends unacknowledged commits, and queries undecided 3PC transactions. `life` is the
     /// incarnation number, which must increase with each start.
     pub fn recover(
-        patience: Timeouts,
+        timeouts: Timeouts,
         life: u32,
         log: &[CoordinatorRecord<C>],
         out: &mut Vec<CoordinatorOutput<C, T>>,
@@ -120,12 +120,12 @@ impl<C: Clone, T> Coordinator<C, T> {
         for (id, transaction) in &mut transactions {
             match transaction.phase {
                 Phase::Committing | Phase::Asking => {
-                    transaction.send_phase_requests(*id, patience, out);
+                    transaction.send_phase_requests(*id, timeouts, out);
                 }
                 Phase::Voting | Phase::PreCommitting | Phase::Ended(_) => {}
             }
         }
-        Self { timeouts: patience, incarnation: life, transactions }
+        Self { timeouts, incarnation: life, transactions }
     }
 
     /// Handles one input, and appends the resulting outputs to `out`.
@@ -153,8 +153,8 @@ impl<C: Clone, T> Coordinator<C, T> {
     }
 
     /// Sets the timeouts; running timers are unaffected.
-    pub fn configure(&mut self, patience: Timeouts) {
-        self.timeouts = patience;
+    pub fn configure(&mut self, timeouts: Timeouts) {
+        self.timeouts = timeouts;
     }
 
     fn begin(

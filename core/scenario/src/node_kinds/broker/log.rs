@@ -58,7 +58,7 @@ impl TransactionalEvents {
         let (first_number, stride) = self.numbering;
         (0..).zip(topics).map(move |(count, (index, topic))| {
             let cause = Request {
-                fortune: self.consumed_event.fortune.call(TRANSACTIONAL_EVENT, index),
+                random_key: self.consumed_event.random_key.call(TRANSACTIONAL_EVENT, index),
                 ..self.consumed_event
             };
             delivery_request(&cause, RequestKind(topic), first_number + count * stride)

@@ -16,7 +16,7 @@ pub(super) fn orchestrator_settings(
     let steps = node.steps.iter();
     OrchestratorSettings {
         node: resolver.node,
-        patience: saga::SagaSettings {
+        machine: saga::SagaSettings {
             timeout: node.timeout,
             longest: node.longest,
             attempts: node.attempts,

@@ -323,7 +323,7 @@ impl Driver for CoordinatorDriver {
             return run.reply(task, Outcome::NotFound, 0);
         };
         let transaction = u64::from(self.settings.node) << 32 | u64::from(request.request);
-        run.begin_conversation(transaction, request.fortune, request.traced);
+        run.begin_conversation(transaction, request.random_key, request.traced);
         self.pending_requests.insert(task);
         let is_new =
             self.machine.phase(transaction).is_none() && self.archive.get(transaction).is_none();

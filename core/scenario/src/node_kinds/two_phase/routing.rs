@@ -52,7 +52,7 @@ pub(super) fn step_route_and_key(
 ) -> Option<(u16, u32)> {
     directory.get(request.key as usize)?;
     let key_count = directory.len() as u64;
-    let stride = 1 + mix64(request.fortune.as_u64()) % (key_count - 1).max(1);
+    let stride = 1 + mix64(request.random_key.as_u64()) % (key_count - 1).max(1);
     let key = (u64::from(request.key) + earlier_steps * stride) % key_count;
     Some((directory[key as usize], key as u32))
 }

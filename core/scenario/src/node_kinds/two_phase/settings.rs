@@ -126,7 +126,7 @@ impl CoordinatorSettings {
     ) -> Option<(SagaStepPlan, u32)> {
         self.shards.iter().find(|shard| shard.route == order.route)?;
         // The hash depends only on the request, so every coordinator replica picks the same accounts.
-        let hash = mix64(request.fortune.as_u64() ^ index << 32 ^ u64::from(request.key));
+        let hash = mix64(request.random_key.as_u64() ^ index << 32 ^ u64::from(request.key));
         let account = if index == 0 { request.key } else { hash as u32 };
         let shard_count = self.shards.len() as u32;
         let shard = self.shards[(account % shard_count) as usize];

@@ -119,7 +119,7 @@ impl StoreMode for Quorum {
             dependencies: self.dependencies,
             timeout: self.timeout,
             spares: self.spares,
-            patience: self.patience,
+            replica_timeout: self.patience,
             handoff: self.handoff,
             anti_entropy: self.anti_entropy,
             regions: process_regions(if self.local { zones } else { &[] }),

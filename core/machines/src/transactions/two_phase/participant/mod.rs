@@ -153,13 +153,13 @@ impl Participant {
     ///
     /// `opened` lists the participant's bank accounts as `(account ID, initial balance)` pairs.
     pub fn recover(
-        patience: Timeouts,
+        timeouts: Timeouts,
         opened: &[(u32, i64)],
         log: &[BranchRecord],
         out: &mut Vec<ParticipantOutput>,
     ) -> Self {
         let mut participant = Self {
-            timeouts: patience,
+            timeouts,
             balances: opened.iter().copied().collect(),
             total_balance: opened.iter().map(|(_, balance)| balance).sum(),
             ..Self::default()
@@ -193,8 +193,8 @@ impl Participant {
     }
 
     /// Sets the timeouts; running timers are unaffected.
-    pub fn configure(&mut self, patience: Timeouts) {
-        self.timeouts = patience;
+    pub fn configure(&mut self, timeouts: Timeouts) {
+        self.timeouts = timeouts;
     }
 
     /// The balance of the bank account with ID `account`; `None` if this participant has no such account.

@@ -16,7 +16,7 @@ impl DatabaseDriver {
         };
         let request = &query.request;
         let sampler = if request.verb.mutates() { &times.write } else { &times.read };
-        let service_time = run.work(DrawKey::leg(request.fortune, request.attempt, 0), sampler);
+        let service_time = run.work(DrawKey::leg(request.random_key, request.attempt, 0), sampler);
         run.note_work(query.task, request.request, service_time);
         self.last_request_number += 1;
         self.plain_requests.insert(self.last_request_number, (query, service_time));

@@ -159,7 +159,7 @@ impl DatabaseDriver {
             return self.end_transaction(transaction, Ok(()), run);
         };
         let request = &state.request;
-        let key = DrawKey::leg(request.fortune, request.attempt, state.statement_index as u16);
+        let key = DrawKey::leg(request.random_key, request.attempt, state.statement_index as u16);
         let time = run.work(key, &statement.service_time);
         state.service_time = time;
         if let TransactionOwner::Caller(query, _) = state.owner {

@@ -145,7 +145,7 @@ impl DatabaseDriver {
             traced: packet.traced,
             key: command.key,
             verb: Verb::Write,
-            ..Request::synthetic(packet.fortune)
+            ..Request::synthetic(packet.random_key)
         };
         let transaction = self.begin_transaction(
             TransactionOwner::Branch(branch),

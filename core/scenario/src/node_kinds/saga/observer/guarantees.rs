@@ -150,8 +150,7 @@ pub fn dollars(amount: i64) -> String {
 
 fn is_stuck(plan: &Plan, recording: &Recording, saga: &Saga) -> bool {
     let orchestrator = plan.orchestrator(saga.process);
-    let max_step_time =
-        orchestrator.map_or(Span::ZERO, OrchestratorSettings::patience_with_an_action);
+    let max_step_time = orchestrator.map_or(Span::ZERO, OrchestratorSettings::action_timeout);
     saga.given_up || saga.is_under_way() && saga.progress + max_step_time < recording.end
 }
 

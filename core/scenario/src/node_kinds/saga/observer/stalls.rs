@@ -30,7 +30,7 @@ pub(super) fn inconclusive_if_stalled(
             return false;
         };
         let idle_time = facts.recording.end - saga.progress;
-        let timeout = orchestrator.patience.timeout;
+        let timeout = orchestrator.machine.timeout;
         let mut callees = saga.steps.iter().map(|step| node(step.participant));
         let is_cut_off =
             callees.any(|callee| unreachable_pairs.contains(&(orchestrator.node, callee)));
@@ -74,7 +74,7 @@ fn failed_compensation(facts: &EvaluationContext<'_>, saga: &Saga) -> Option<u32
         Some(_) => failed_calls.binary_search(&IdempotencyKey { saga: saga.number, step }).is_ok(),
         // A participant reports no failure, so its command times out.
         None => {
-            saga.awaits(step) && facts.recording.end - saga.progress > orchestrator.patience.timeout
+            saga.awaits(step) && facts.recording.end - saga.progress > orchestrator.machine.timeout
         }
     })
 }
