@@ -51,8 +51,10 @@ impl Client {
             self.breaker.failure(self.now(), permit);
             attempt += 1;
             println!("  attempt {attempt}: {failure}");
-            let key = DrawKey::ordinal(u64::from(attempt));
-            let jitter = rng.draw(Entity::named("client"), Purpose::Jitter, key);
+            let jitter = |attempt: u32| {
+                let key = DrawKey::ordinal(attempt.into());
+                rng.draw(Entity::named("client"), Purpose::Jitter, key)
+            };
             delay = self.retry.next(attempt, delay, failure, GET, jitter).ok_or(failure)?;
             thread::sleep(delay.into());
         }

@@ -33,8 +33,11 @@ const DIFFERENCES: &[Difference] = &[
         "cancel: abandoned attempts are always cancelled through their cancellation token",
     ),
     (
-        |call| has_exponential_backoff(call) && call.retry.jitter != Jitter::None,
-        "retry.jitter: Polly uses its own jitter algorithm, centred on the full backoff delay",
+        |call| {
+            has_exponential_backoff(call)
+                && !matches!(call.retry.jitter, Jitter::None | Jitter::Polly)
+        },
+        "retry.jitter: exported as Polly's own jitter; set `jitter: polly` to simulate it",
     ),
     (
         |call| {

@@ -47,6 +47,10 @@ const DIFFERENCES: &[Difference] = &[
         "retry.jitter: no equivalent for decorrelated jitter; exported as full jitter",
     ),
     (
+        |call| has_exponential_backoff(call) && call.retry.jitter == Jitter::Polly,
+        "retry.jitter: no equivalent for Polly's jitter; exported as up to 25 % in either direction",
+    ),
+    (
         |call| call.hedge.is_some(),
         "hedge: no equivalent in configuration; use the resilience4j-hedge module in code",
     ),
@@ -243,6 +247,7 @@ fn jitter_mean_and_spread(jitter: Jitter) -> (f64, f64) {
         Jitter::Full | Jitter::Decorrelated => (0.5, 0.99),
         Jitter::Equal => (0.75, 0.33),
         Jitter::Additive => (1.25, 0.2),
+        Jitter::Polly => (1.0, 0.25),
     }
 }
 

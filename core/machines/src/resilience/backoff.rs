@@ -14,13 +14,14 @@ use netsplit_base::time::Span;
 ///           equal         v/2 + U(0, v/2)
 ///           decorrelated  min(cap, U(base, 3 previous))
 ///           additive      v + U(0, v/2)
+///           polly         min(cap, t(n) - t(n-1))      t(n) = base factor^x tanh(sqrt(4x)) / 1.4, x = n - 1 + U(0, 1)
 /// ```
 ///
 /// Use it for every retry. Growth gives the callee time to recover, and jitter desynchronises callers that failed together. The cost is
 /// added latency, even when the callee recovers immediately.
 ///
 /// Sources: Brooker 2015, "Exponential Backoff And Jitter", AWS Architecture Blog, for full, equal and decorrelated jitter; Metcalfe and
-/// Boggs 1976, "Ethernet", section 4, for the growth.
+/// Boggs 1976, "Ethernet", section 4, for the growth; Polly 8, `RetryHelper`, for its jitter.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Backoff {
     /// How the retry delay grows with each attempt. Default: exponential.
@@ -58,6 +59,9 @@ pub enum Jitter {
     Decorrelated,
     /// Additive jitter: uniformly random between 100% and 150% of the exponential delay.
     Additive,
+    /// Polly's jitter: randomises the total wait up to each retry, so a short delay is followed by a long one. A constant delay varies by up to 25%
+    /// in either direction. The cap applies after the jitter.
+    Polly,
 }
 
 impl Default for Backoff {
@@ -75,12 +79,13 @@ impl Default for Backoff {
 
 impl Backoff {
     /// The retry delay after attempt number `attempt` (starting at 1) has failed. `previous` is the delay before that
-    /// attempt, or zero for the first. `draw` supplies the jitter's randomness.
-    pub fn wait(&self, attempt: u32, previous: Span, draw: Draw) -> Span {
+    /// attempt, or zero for the first. `draw_of` supplies the jitter's randomness for an attempt number, the same on every call.
+    pub fn wait(&self, attempt: u32, previous: Span, draw_of: impl Fn(u32) -> Draw) -> Span {
         match self.growth {
             Growth::None => Span::ZERO,
             Growth::Exponential { base, cap, factor } => {
                 let delay = exponential_delay(base, cap, factor, attempt);
+                let draw = draw_of(attempt);
                 match self.jitter {
                     Jitter::None => delay,
                     Jitter::Full => random_between(Span::ZERO, delay, draw),
@@ -89,6 +94,14 @@ impl Backoff {
                         random_between(base, previous.max(base) * 3, draw).min(cap)
                     }
                     Jitter::Additive => random_between(delay, delay.scaled(1.5), draw),
+                    Jitter::Polly if factor <= 1.0 => {
+                        random_between(base.scaled(0.75), base.scaled(1.25), draw).min(cap)
+                    }
+                    Jitter::Polly => {
+                        let total = |attempt| polly_total_wait(factor, attempt, &draw_of);
+                        let multiplier = total(attempt) - total(attempt.saturating_sub(1));
+                        if multiplier.is_finite() { base.scaled(multiplier).min(cap) } else { cap }
+                    }
                 }
             }
         }
@@ -99,6 +112,15 @@ impl Backoff {
 fn exponential_delay(base: Span, cap: Span, factor: f64, attempt: u32) -> Span {
     let multiplier = libm::pow(factor, f64::from(attempt.saturating_sub(1)));
     base.scaled(multiplier).min(cap)
+}
+
+/// The sum of Polly's delays after the first `attempt` attempts, as a multiple of the base delay.
+fn polly_total_wait(factor: f64, attempt: u32, draw_of: impl Fn(u32) -> Draw) -> f64 {
+    let Some(earlier_attempts) = attempt.checked_sub(1) else {
+        return 0.0;
+    };
+    let exponent = f64::from(earlier_attempts) + draw_of(attempt).uniform();
+    libm::pow(factor, exponent) * libm::tanh((4.0 * exponent).sqrt()) / 1.4
 }
 
 /// A uniformly random delay in a range.
@@ -112,8 +134,14 @@ mod tests {
 
     use super::*;
 
-    const JITTERS: [Jitter; 5] =
-        [Jitter::None, Jitter::Full, Jitter::Equal, Jitter::Decorrelated, Jitter::Additive];
+    const JITTERS: [Jitter; 6] = [
+        Jitter::None,
+        Jitter::Full,
+        Jitter::Equal,
+        Jitter::Decorrelated,
+        Jitter::Additive,
+        Jitter::Polly,
+    ];
 
     fn draw(key: u64) -> Draw {
         let key = DrawKey::ordinal(key);
@@ -142,7 +170,7 @@ mod tests {
                 cap: Span::from_secs(row[2] / 1000.0),
             };
             let backoff = Backoff { growth, jitter: Jitter::None };
-            let wait = backoff.wait(row[3] as u32, Span::ZERO, draw(0));
+            let wait = backoff.wait(row[3] as u32, Span::ZERO, |_| draw(0));
             assert_eq!(wait.as_millis(), row[4], "{line}");
         }
     }
@@ -152,7 +180,7 @@ mod tests {
         let backoff = backoff(100, 10_000, Jitter::Additive);
         for (attempt, millis) in [(1, 100.0), (2, 200.0), (3, 400.0), (4, 800.0)] {
             let waits =
-                (0..1000).map(|key| backoff.wait(attempt, Span::ZERO, draw(key)).as_millis());
+                (0..1000).map(|key| backoff.wait(attempt, Span::ZERO, |_| draw(key)).as_millis());
             let waits: Vec<f64> = waits.collect();
             let mean = waits.iter().sum::<f64>() / 1000.0;
             assert!(waits.iter().all(|wait| (millis..=1.5 * millis).contains(wait)));
@@ -171,7 +199,7 @@ mod tests {
             (Jitter::Additive, 80.0, 120.0),
         ] {
             let backoff = backoff(10, 1_000, jitter);
-            let waits = (0..4000).map(|key| backoff.wait(4, previous, draw(key)).as_millis());
+            let waits = (0..4000).map(|key| backoff.wait(4, previous, |_| draw(key)).as_millis());
             let waits: Vec<f64> = waits.collect();
             assert!(waits.iter().all(|wait| (min..=max).contains(wait)), "{jitter:?}");
             let mean = waits.iter().sum::<f64>() / 4000.0;
@@ -180,12 +208,28 @@ mod tests {
     }
 
     #[test]
+    fn three_polly_delays_of_two_seconds_total_between_six_and_eleven() {
+        let backoff = backoff(2_000, 3_600_000, Jitter::Polly);
+        let total = |call: u64| {
+            let draw_of = |attempt| draw(4 * call + u64::from(attempt));
+            (1..=3).map(|attempt| backoff.wait(attempt, Span::ZERO, draw_of).as_secs()).sum()
+        };
+        let totals: Vec<f64> = (0..2000).map(total).collect();
+        assert!(totals.iter().all(|total| (5.67..=11.41).contains(total)));
+        assert!(
+            totals.iter().any(|total| *total < 5.8) && totals.iter().any(|total| *total > 11.3)
+        );
+    }
+
+    #[test]
     fn decorrelated_jitter_stays_between_base_and_cap() {
         let backoff = backoff(10, 100, Jitter::Decorrelated);
         for key in 0..100 {
-            let first_delay = backoff.wait(1, Span::ZERO, draw(key)).as_millis();
+            let first_delay = backoff.wait(1, Span::ZERO, |_| draw(key)).as_millis();
             assert!((10.0..=30.0).contains(&first_delay));
-            assert!(backoff.wait(9, Span::from_millis(100), draw(key)) <= Span::from_millis(100));
+            assert!(
+                backoff.wait(9, Span::from_millis(100), |_| draw(key)) <= Span::from_millis(100)
+            );
         }
     }
 
@@ -193,8 +237,9 @@ mod tests {
     fn disabled_backoff_is_zero_and_high_attempts_do_not_overflow() {
         for jitter in JITTERS {
             let no_backoff = Backoff { growth: Growth::None, jitter };
-            assert_eq!(no_backoff.wait(3, Span::ZERO, draw(0)), Span::ZERO);
-            let last_delay = backoff(100, 1_000, jitter).wait(u32::MAX, Span(u64::MAX), draw(0));
+            assert_eq!(no_backoff.wait(3, Span::ZERO, |_| draw(0)), Span::ZERO);
+            let last_delay =
+                backoff(100, 1_000, jitter).wait(u32::MAX, Span(u64::MAX), |_| draw(0));
             assert!(last_delay <= Span::from_millis(1_500), "{jitter:?}");
         }
     }

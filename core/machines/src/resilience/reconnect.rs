@@ -29,7 +29,7 @@ impl ConnectBackoff {
     /// The reconnect delay after `failures` consecutive failed attempts; pass 1 after the first failure. `draw` supplies the jitter's
     /// randomness.
     pub fn delay(&self, failures: u32, draw: Draw) -> Span {
-        let delay = self.backoff.wait(failures, Span::ZERO, draw);
+        let delay = self.backoff.wait(failures, Span::ZERO, |_| draw);
         if failures <= 1 {
             return delay;
         }

@@ -181,17 +181,17 @@ impl Default for Retry {
 
 impl Retry {
     /// The retry delay after attempt number `attempt` (starting at 1) has failed, or `None` to give up. `previous` is the
-    /// delay before that attempt, or zero for the first.
+    /// delay before that attempt, or zero for the first. `draw_of` is that of [`Backoff::wait`].
     pub fn next(
         &self,
         attempt: u32,
         previous: Span,
         failure: Failure,
         operation: CallKind,
-        draw: Draw,
+        draw_of: impl Fn(u32) -> Draw,
     ) -> Option<Span> {
         let should_retry = attempt < self.attempts && self.rules.allow(failure, operation);
-        should_retry.then(|| self.backoff.wait(attempt, previous, draw))
+        should_retry.then(|| self.backoff.wait(attempt, previous, draw_of))
     }
 }
 
@@ -258,7 +258,7 @@ mod tests {
         let retry = Retry::default();
         let get = call_kind(Method::Get, false);
         let retry_delay =
-            |attempt| retry.next(attempt, Span::ZERO, Failure::Timeout, get, draw(0, 0));
+            |attempt| retry.next(attempt, Span::ZERO, Failure::Timeout, get, |_| draw(0, 0));
         assert!(retry_delay(1).is_some() && retry_delay(2).is_some());
         assert_eq!(retry_delay(3), None);
     }

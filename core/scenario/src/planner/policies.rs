@@ -286,6 +286,7 @@ fn backoff_settings(retry: &scenario::Retry) -> Backoff {
             scenario::Jitter::Equal => Jitter::Equal,
             scenario::Jitter::Decorrelated => Jitter::Decorrelated,
             scenario::Jitter::Additive => Jitter::Additive,
+            scenario::Jitter::Polly => Jitter::Polly,
         },
     }
 }

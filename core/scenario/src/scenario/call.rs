@@ -315,6 +315,9 @@ choices! {
         Decorrelated = "decorrelated",
         /// Additive jitter: the backoff delay plus a random extra delay of up to 50%.
         Additive = "additive",
+        /// Polly's jitter (`UseJitter` in .NET): randomises the total wait up to each retry, so a short delay is followed by a long one. With a
+        /// `factor` of 1, each delay varies by up to 25% in either direction.
+        Polly = "polly",
     }
 }
 

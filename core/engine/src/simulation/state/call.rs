@@ -390,13 +390,12 @@ impl Call {
                 failure = Failure::Refused;
             }
         }
-        let draw = rng.draw(
-            entity,
-            Purpose::Jitter,
-            DrawKey::leg(self.context.stream_key, self.attempt, 0),
-        );
+        let draw_of = |attempt: u32| {
+            let key = DrawKey::leg(self.context.stream_key, attempt as u16 + self.redirections, 0);
+            rng.draw(entity, Purpose::Jitter, key)
+        };
         let attempts_made = u32::from(self.attempts_made());
-        settings.retry.next(attempts_made, self.last_backoff, failure, operation, draw)
+        settings.retry.next(attempts_made, self.last_backoff, failure, operation, draw_of)
     }
 
     /// Marks the next attempt as a retry that follows a backoff of `wait`.

@@ -48,7 +48,7 @@ pub(super) fn convert_retry(options: &mut OptionsReader<'_, '_>, call: &mut Call
         if delays.iter().all(|delay| matches!(delay, Value::Header("Delta"))) {
             retry_after = Some(true);
         } else if let Some(delays) = delays.iter().map(value_to_span).collect::<Option<Vec<_>>>() {
-            backoff = Some(fit_backoff(options, name, &delays));
+            backoff = Some(Delays::Fitted(fit_backoff(options, name, &delays)));
             retry_after = Some(false);
         } else {
             options.add_note(name, "cannot be evaluated, so the backoff is not set");
@@ -56,13 +56,32 @@ pub(super) fn convert_retry(options: &mut OptionsReader<'_, '_>, call: &mut Call
         }
     }
     call.set("retry.retry_after", retry_after);
-    if let Some(backoff) = backoff {
-        backoff.apply(call);
+    match backoff {
+        Some(Delays::Fitted(backoff)) => backoff.apply(call),
+        Some(Delays::Jittered { base, factor, cap }) => {
+            Backoff {
+                mean_first_delay: base,
+                factor,
+                cap: cap.or(Some(MAX_DELAY)),
+                jitter_ratio: 0.0,
+            }
+            .apply(call);
+            call.set("retry.jitter", Some("polly"));
+        }
+        None => {}
     }
 }
 
-/// The backoff that `Delay`, `BackoffType`, `MaxDelay` and `UseJitter` describe.
-fn configured_backoff(options: &mut OptionsReader<'_, '_>, retry_count: u32) -> Option<Backoff> {
+/// The delays of a retry strategy.
+enum Delays {
+    /// The closest backoff without Polly's own jitter.
+    Fitted(Backoff),
+    /// Constant or exponential delays with `UseJitter`.
+    Jittered { base: Span, factor: f64, cap: Option<Span> },
+}
+
+/// The delays that `Delay`, `BackoffType`, `MaxDelay` and `UseJitter` describe.
+fn configured_backoff(options: &mut OptionsReader<'_, '_>, retry_count: u32) -> Option<Delays> {
     const BACKOFF_TYPES: [&str; 3] = ["Constant", "Linear", "Exponential"];
     let default_backoff_type = if options.has_http_defaults { "Exponential" } else { "Constant" };
     let backoff_type = options.read(
@@ -81,30 +100,21 @@ fn configured_backoff(options: &mut OptionsReader<'_, '_>, retry_count: u32) -> 
     let has_jitter = options.read_bool("UseJitter", options.has_http_defaults) == Some(true);
     let backoff_type = backoff_type?;
     let first_delay = delay?;
-    let jitter_ratio = if has_jitter { 0.25 } else { 0.0 };
     let apply_cap = |delay: Span| delay.min(cap.unwrap_or(delay));
-    Some(match backoff_type {
-        "Constant" => Backoff {
-            mean_first_delay: apply_cap(first_delay),
-            factor: 1.0,
-            cap: None,
-            jitter_ratio,
-        },
-        "Linear" => {
-            let delays: Vec<_> = (1..=retry_count)
-                .map(|retry| apply_cap(first_delay.scaled(retry.into())))
-                .collect();
-            Backoff { jitter_ratio, ..fit_backoff(options, "BackoffType", &delays) }
-        }
-        // After the first retry, the mean of Polly's decorrelated jitter is half the exponential delay, as with full jitter.
-        _ if has_jitter => Backoff {
-            mean_first_delay: first_delay.scaled(0.5),
-            factor: 2.0,
-            cap,
-            jitter_ratio: 1.0,
-        },
-        _ => Backoff { mean_first_delay: first_delay, factor: 2.0, cap, jitter_ratio },
-    })
+    if backoff_type == "Linear" {
+        let delays: Vec<_> =
+            (1..=retry_count).map(|retry| apply_cap(first_delay.scaled(retry.into()))).collect();
+        let jitter_ratio = if has_jitter { 0.25 } else { 0.0 };
+        let backoff = Backoff { jitter_ratio, ..fit_backoff(options, "BackoffType", &delays) };
+        return Some(Delays::Fitted(backoff));
+    }
+    let factor = if backoff_type == "Constant" { 1.0 } else { 2.0 };
+    if has_jitter && first_delay > Span::ZERO {
+        return Some(Delays::Jittered { base: first_delay, factor, cap });
+    }
+    let (mean_first_delay, cap) =
+        if factor > 1.0 { (first_delay, cap) } else { (apply_cap(first_delay), None) };
+    Some(Delays::Fitted(Backoff { mean_first_delay, factor, cap, jitter_ratio: 0.0 }))
 }
 
 /// The delay before each retry, from a list or a callback.

@@ -108,7 +108,7 @@ fn the_standard_handler_is_the_same_in_code_and_settings() {
     );
     assert_eq!(from_code, from_settings);
     let expected = json!({
-        "/deadline": "30s", "/timeout": "1.5s", "/retry/attempts": 6, "/retry/base": "2s", "/retry/jitter": "full",
+        "/deadline": "30s", "/timeout": "1.5s", "/retry/attempts": 6, "/retry/base": "2s", "/retry/jitter": "polly",
         "/retry/retry_after": true, "/bulkhead/permits": 1000, "/breaker/rate/failures": "10%"
     });
     assert_values(&from_code.0, &expected);
