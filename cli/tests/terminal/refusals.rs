@@ -262,3 +262,35 @@ fn a_typed_slo_needs_its_unit_and_a_stored_one_opens() {
     assert_eq!(run("link --set slos.1.want=p99<200ms").exit_code, 0);
     assert_eq!(netsplit(&["link", "?lab=start&objectives=[\"p99<200\"]"]).stderr, "");
 }
+
+#[test]
+fn an_event_loop_is_refused_with_its_name_unless_it_can_end() {
+    let again = "{ publish: jobs, to: mq }";
+    for (steps, expected_loop) in [
+        (again.to_owned(), Some("topic jobs -> worker -> topic jobs")),
+        ("{ call: web }".to_owned(), Some("topic jobs -> worker -> topic jobs")),
+        (
+            "{ publish: mails, to: mq }".to_owned(),
+            Some("topic jobs -> worker -> topic mails -> web -> topic jobs"),
+        ),
+        (
+            format!("{{ branch: [{{ do: [{again}] }}, {{ weight: 9, do: [{{ work: 1ms }}] }}] }}"),
+            None,
+        ),
+        (format!("{{ try: [{{ work: 1ms }}], else: [{again}] }}"), None),
+    ] {
+        let scenario = format!(
+            "v: 1
+duration: 3s
+nodes:
+  users: {{ kind: client }}
+  web: {{ kind: service, handlers: {{ any: [{again}] }} }}
+  worker: {{ kind: service, handlers: {{ any: [{steps}] }} }}
+  mq: {{ kind: broker, topics: {{ jobs: {{ to: [worker] }}, mails: {{ to: [web] }} }} }}
+workload: {{ users: {{ loop: open, to: web, rate: 5/s }} }}"
+        );
+        let output = run_with_stdin(&["run", "-"], scenario.as_bytes());
+        assert_eq!(output.exit_code == 2, expected_loop.is_some(), "{steps}: {}", output.stderr);
+        assert!(output.stderr.contains(expected_loop.unwrap_or_default()), "{}", output.stderr);
+    }
+}

@@ -1,4 +1,4 @@
-//! Cross-field validation: unknown names, call cycles and empty time windows.
+//! Cross-field validation: unknown names, call cycles, event loops and empty time windows.
 
 use std::cell::LazyCell;
 use std::ops::Deref;
@@ -36,6 +36,9 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
     }
     if issues.is_empty() {
         crate::node_kinds::endpoints::check_cycles(scenario, issues);
+    }
+    if issues.is_empty() {
+        crate::node_kinds::broker::loops::check(scenario, issues);
     }
 }
 

@@ -17,6 +17,7 @@
 mod ages;
 mod driver;
 mod log;
+pub(crate) mod loops;
 mod members;
 mod notices;
 pub(crate) mod observer;
