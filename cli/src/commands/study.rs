@@ -61,13 +61,18 @@ pub(super) fn print_assumptions<'a>(
     designs: impl Iterator<Item = (String, &'a Design)>,
     shows_cost: bool,
 ) {
-    let mut printed_kinds = [false, false, false, !shows_cost];
+    let mut printed_kinds = [false, false, false, false, !shows_cost];
     for (index, (name, design)) in designs.enumerate() {
         let assumptions = &design.plan().assumptions;
-        for (text, is_printed) in
-            [&assumptions.fit, &assumptions.capacity, &assumptions.slos, &assumptions.prices]
-                .into_iter()
-                .zip(&mut printed_kinds)
+        for (text, is_printed) in [
+            &assumptions.fit,
+            &assumptions.capacity,
+            &assumptions.roles,
+            &assumptions.slos,
+            &assumptions.prices,
+        ]
+        .into_iter()
+        .zip(&mut printed_kinds)
         {
             if let Some(text) = text.as_ref().filter(|_| !*is_printed) {
                 let design_suffix = if index == 0 { String::new() } else { format!(" for {name}") };

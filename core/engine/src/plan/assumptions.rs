@@ -10,6 +10,8 @@ pub struct Assumptions {
     ///
     /// If this is `Some`, metric SLOs that would otherwise pass are reported as inconclusive.
     pub capacity: Option<String>,
+    /// A warning that the result depends on a role that the importer guessed. If this is `Some`, SLOs that would otherwise pass are inconclusive.
+    pub roles: Option<String>,
     /// A warning that lists the SLOs chosen by the importer rather than by the user, if any.
     pub slos: Option<String>,
     /// A warning that the cost estimate uses default prices; `None` if it uses none.
@@ -26,7 +28,7 @@ impl Assumptions {
 
     /// The warnings to show with any SLO result. For a cost result, also show [`Self::prices`].
     pub fn caveats(&self) -> Vec<String> {
-        let warnings = [&self.fit, &self.capacity, &self.slos];
+        let warnings = [&self.fit, &self.capacity, &self.roles, &self.slos];
         warnings.into_iter().flatten().cloned().collect()
     }
 }

@@ -1,8 +1,9 @@
-//! The assumptions that a result depends on: assumed capacity, SLOs chosen by an importer, placeholder prices and a failed model fit.
+//! The assumptions that a result depends on: assumed capacity and roles, SLOs chosen by an importer, placeholder prices and a failed model fit.
 //!
 //! Assumptions are read from the [`Document`] and stored in its [`Plan`], so every command that evaluates a run reports the same caveats.
 
 mod capacity;
+mod roles;
 
 use std::sync::Arc;
 
@@ -21,11 +22,12 @@ use crate::scenario::{Document, Scenario, StepTarget};
 
 const FAILED_FIT_WARNING: &str = "This model failed its fit: it does not match the traces that it was built from. See the fit report of `netsplit model`, correct the model, and remove `recorded.fit`.";
 
-/// The assumption that keeps an SLO on a metric from passing.
+/// The assumption that keeps an SLO from passing.
 pub(crate) fn doubt(assumptions: &Assumptions, goal: &Slo) -> Option<Caveat> {
     let capacity = assumptions.capacity.as_ref().map(|_| "The result depends on assumed capacity.");
-    let text = assumptions.fit.as_deref().or(capacity)?;
-    matches!(goal, Slo::Metric { .. }).then(|| CaveatCode::Assumption.with(text.to_owned()))
+    let of_metrics = assumptions.fit.as_deref().or(capacity);
+    let text = of_metrics.filter(|_| matches!(goal, Slo::Metric { .. }));
+    text.or(assumptions.roles.as_deref()).map(|text| CaveatCode::Assumption.with(text.to_owned()))
 }
 
 /// Labels the cost metrics that use placeholder prices. The label goes in the metric's name, which every table, tile and chart shows.
@@ -69,6 +71,7 @@ pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mu
         assumptions.fit =
             (recorded.fit == Some(Fit::Failed)).then(|| FAILED_FIT_WARNING.to_owned());
         assumptions.capacity = capacity::caveat(document, scenario, &recorded, plan);
+        assumptions.roles = roles::caveat(document, scenario, &recorded, plan);
         let slos = document.assumed_slos();
         assumptions.slos = (!slos.is_empty()).then(|| {
             let slo_list = slos.join(", ");

@@ -34,7 +34,11 @@ pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
         (CaveatCode::Truncated, Vec::from_iter(truncation_warning(plan, recording))),
         (
             CaveatCode::Assumption,
-            assumptions.fit.iter().chain(&assumptions.capacity).cloned().collect(),
+            [&assumptions.fit, &assumptions.capacity, &assumptions.roles]
+                .into_iter()
+                .flatten()
+                .cloned()
+                .collect(),
         ),
         (CaveatCode::Sampled, Vec::from_iter(sampling_warning(recording))),
         (CaveatCode::Setting, texts(&of_plan)),

@@ -31,21 +31,22 @@ pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
     let metrics = evaluation::measure(facts, None);
     let verdicts = evaluation::check(facts, &|_| true);
     let mut objectives = Vec::new();
-    let mut caveats = caveats::run_caveats(plan, recording);
+    let mut warnings = Vec::new();
     for (want, goal) in &plan.goals {
         let (result, warning) = objective_of(facts, want, goal, &metrics, &verdicts);
         objectives.push(result);
-        caveats.extend(warning);
+        warnings.extend(warning);
     }
+    let mut caveats = caveats::run_caveats(plan, recording);
     caveats.extend(cache_errors::notice(facts, &objectives));
+    caveats.extend(doubts::of_run(facts));
     let has_failure = objectives.iter().any(|slo| slo.holds == CheckOutcome::No);
-    for notice in doubts::of_run(facts) {
-        // The cause of a failed SLO names its backlog.
-        let is_evident = has_failure && notice.code == CaveatCode::GrowingBacklog;
-        if !is_evident && caveats.iter().all(|shown| shown.text != notice.text) {
-            caveats.push(notice);
-        }
-    }
+    // The cause of a failed SLO names its backlog.
+    caveats.retain(|notice| {
+        !(has_failure && notice.code == CaveatCode::GrowingBacklog)
+            && warnings.iter().all(|warning| warning.text != notice.text)
+    });
+    caveats.append(&mut warnings);
     let charts = evaluation::charts(facts, &|_| true);
     let mut summary = Summary {
         engine: ENGINE.to_owned(),

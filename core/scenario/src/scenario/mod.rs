@@ -93,6 +93,7 @@ pub use parameter::{differences, parameters};
 pub use positions::{POSITIONS, moves_since};
 pub use provenance::Provenance;
 pub use queueing::{CoDel, QueueOrder, Queueing};
+pub use recorded::PossibleRole;
 pub use standard::{control_names, global_controls, standard_among, standard_controls};
 pub use step::{
     Arm, AsyncSteps, Cached, CorrelatedWait, CorrelatedWork, EndpointCall, FanOut, Locked,

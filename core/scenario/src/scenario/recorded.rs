@@ -33,6 +33,38 @@ declare! {
         assumed_counts: BTreeMap<String, u32> = BTreeMap::new(), @fixed;
         /// The SLOs that the importer chose. Any other SLO is not assumed.
         assumed_slos: Vec<String> = Vec::new(), @fixed;
+        /// The nodes whose role the imported files leave open, each with the role that it may have. A pass is inconclusive if a fault hits such
+        /// a node, or if an SLO is about backlogs or data.
+        possible_roles: BTreeMap<String, PossibleRole> = BTreeMap::new(), @fixed;
+    }
+}
+
+choices! {
+    /// A role that an imported node may have, but that is not simulated.
+    pub enum PossibleRole {
+        /// The node is simulated as a cache or a store, but may hold the jobs of workers.
+        JobQueue = "job queue",
+        /// The node receives no events, but may consume a queue.
+        Consumer = "consumer",
+        /// The node is simulated as a consumer, but may publish instead.
+        Publisher = "publisher",
+    }
+}
+
+impl PossibleRole {
+    /// States the doubt about `node`, and how to model the other role.
+    pub fn sentence(self, node: &str) -> String {
+        match self {
+            Self::JobQueue => format!(
+                "{node} may be a job queue; if so, make it a node of kind `broker`, with the workers in its topic's `to`."
+            ),
+            Self::Consumer => format!(
+                "{node} may consume a queue; if so, add it to the `to` of the queue's topic."
+            ),
+            Self::Publisher => format!(
+                "{node} is simulated as a consumer, but may publish instead; if so, replace its subscription with a `publish` step."
+            ),
+        }
     }
 }
 

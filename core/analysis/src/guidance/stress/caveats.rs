@@ -58,9 +58,10 @@ pub(super) fn inconclusive_reason(
             "The model assumes that callers ignore a failed cache, and sends no extra misses to the database. Use a `cached` step to test this.",
         ),
     };
-    let capacity_caveat = || sample.plan.assumptions.capacity.clone();
+    let assumptions = &sample.plan.assumptions;
+    let guess = || assumptions.capacity.as_ref().or(assumptions.roles.as_ref()).cloned();
     let reason = reason.map(str::to_owned);
-    reason.or_else(|| slow_probe_caveat(experiment, baseline)).or_else(capacity_caveat)
+    reason.or_else(|| slow_probe_caveat(experiment, baseline)).or_else(guess)
 }
 
 /// Describes a health probe that calls the target but cannot reach its failure threshold before the fault ends.
