@@ -2,9 +2,9 @@
 
 /// Parts of such names, without case and punctuation.
 #[rustfmt::skip]
-const POLICY_WORDS: [&str; 19] = [
+const POLICY_WORDS: [&str; 21] = [
     "retry", "retries", "attempts", "backoff", "timeout", "deadline", "ratelimit", "throttl", "replenishrate", "burstcapacity", "circuitbreaker",
-    "bulkhead", "hystrix", "maxconn", "poolsize", "poolmax", "maxthreads", "threadsmax", "concurren",
+    "bulkhead", "hystrix", "maxconn", "poolsize", "poolmax", "maxthreads", "threadsmax", "concurren", "workers", "prefetch",
 ];
 
 /// Parts of the names of settings that no call depends on.

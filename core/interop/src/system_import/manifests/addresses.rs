@@ -1,11 +1,13 @@
 //! Finds host names in environment variables and arguments, and resolves them to Services.
 
-use super::system::{DeclaredSystem, Workload};
-use super::unread::Purpose;
+use std::ops::Range;
+
+use super::images::contains_keyword;
+use super::system::{DeclaredSystem, Workload, WorkloadId};
 
 /// Words in the names of variables and options that hold an address.
 #[rustfmt::skip]
-const ADDRESS_KEYS: &[&str] = &[
+pub(super) const ADDRESS_KEYS: &[&str] = &[
     "host", "hosts", "hostname", "addr", "address", "addresses", "url", "urls", "uri", "endpoint", "endpoints", "server", "servers", "broker",
     "brokers", "upstream", "backend", "target",
 ];
@@ -27,6 +29,52 @@ const SERVICE_NAME_VARIABLES: [&str; 5] = [
     "SERVICE_NAME",
 ];
 
+/// Words in the names of job queues, of the variables that address them, and of the workloads that may consume them.
+#[rustfmt::skip]
+pub(super) const QUEUE_WORDS: &[&str] = &[
+    "queue", "queues", "broker", "job", "jobs", "task", "tasks", "celery", "sidekiq", "resque", "rq", "bull", "bullmq", "dramatiq", "huey", "arq",
+    "asynq", "horizon", "hangfire", "messenger",
+];
+
+/// The purpose for which a workload refers to a Service.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Purpose {
+    Queue,
+    Unknown,
+    Cache,
+}
+
+impl Purpose {
+    fn of_setting(name: &str) -> Self {
+        if contains_keyword(name, &["cache", "session", "sessions", "result"]) {
+            Self::Cache
+        } else if contains_keyword(name, QUEUE_WORDS) {
+            Self::Queue
+        } else {
+            Self::Unknown
+        }
+    }
+}
+
+/// A sign that a workload calls a Service.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Reference {
+    pub(super) from: WorkloadId,
+    /// An index into [`DeclaredSystem::services`].
+    pub(super) service: usize,
+    pub(super) purpose: Purpose,
+    /// True if the workload's configuration has the Service's address.
+    pub(super) is_address: bool,
+}
+
+impl Reference {
+    /// The range that holds all references of a workload.
+    pub(super) fn all_from(from: WorkloadId) -> Range<Self> {
+        let first = |from| Self { from, service: 0, purpose: Purpose::Queue, is_address: false };
+        first(from)..first(from + 1)
+    }
+}
+
 /// A possible host name.
 #[derive(Debug)]
 pub(super) struct Address {
@@ -34,6 +82,8 @@ pub(super) struct Address {
     namespace: Option<String>,
     /// True if the text is certainly an in-cluster address. Only such text may appear in notes, because other values may be secrets.
     is_certain: bool,
+    /// True if the name may be one that a configuration file defines for itself, such as an nginx `upstream`.
+    may_be_internal: bool,
     purpose: Purpose,
 }
 
@@ -50,6 +100,21 @@ impl Workload {
             let names = names.filter_map(|pair| pair.trim().strip_prefix("service.name="));
             return self.traced_as.extend(names.map(str::to_owned));
         }
+        self.search_for_addresses(key, value);
+    }
+
+    /// Searches a proxy's configuration file for addresses. A name that matches no Service may be defined in the file, so it is no mistake.
+    pub(super) fn collect_routes(&mut self, file: &str) {
+        let known_count = self.addresses.len();
+        for line in file.lines() {
+            self.search_for_addresses("", line.split('#').next().unwrap_or_default());
+        }
+        for address in &mut self.addresses[known_count..] {
+            address.may_be_internal = true;
+        }
+    }
+
+    fn search_for_addresses(&mut self, key: &str, value: &str) {
         let is_simple_variable = !key.is_empty() && !value.contains([' ', '\n', '=']);
         let mut previous_token = key;
         let tokens =
@@ -63,7 +128,8 @@ impl Workload {
                 // A token before an `@` may be a piece of a password.
                 let is_outside_password = token.contains('@') || !value.contains('@');
                 address.is_certain &= is_outside_password && !ends_with_any(key, NON_ADDRESS_KEYS);
-                address.purpose = Purpose::of_variable(key);
+                address.purpose =
+                    Purpose::of_setting(if key.is_empty() { previous_token } else { key });
                 self.addresses.push(address);
             }
             previous_token = token;
@@ -107,6 +173,7 @@ fn parse_address(token: &str, has_address_key: bool, allows_bare_name: bool) -> 
         name: name.to_owned(),
         namespace,
         is_certain: is_qualified || is_local,
+        may_be_internal: false,
         purpose: Purpose::Unknown,
     })
 }
@@ -118,7 +185,8 @@ impl DeclaredSystem {
             for address in &workload.addresses {
                 let caller_namespace = workload.id.namespace.as_deref();
                 let namespace = address.namespace.as_deref();
-                let has_name = |name: &String| name.eq_ignore_ascii_case(&address.name);
+                let host = workload.host_aliases.get(&address.name).unwrap_or(&address.name);
+                let has_name = |name: &String| name.eq_ignore_ascii_case(host);
                 let target = self.services.iter().position(|service| {
                     // The second label is not always a namespace: `redis.io` is an external host, and `pod-0.redis` is a pod of the Service `redis`.
                     let can_check_namespace = service.id.namespace.is_some() || address.is_certain;
@@ -135,10 +203,15 @@ impl DeclaredSystem {
                 match target {
                     Some(service) if self.services[service].workloads.contains(&id) => {}
                     Some(service) => {
-                        self.service_references.insert((id, service));
-                        self.address_purposes.push((id, service, address.purpose));
+                        let purpose = address.purpose;
+                        self.references.insert(Reference {
+                            from: id,
+                            service,
+                            purpose,
+                            is_address: true,
+                        });
                     }
-                    None if address.is_certain => {
+                    None if address.is_certain && !address.may_be_internal => {
                         self.unresolved_hosts.insert((id, address.name.clone()));
                     }
                     None => {}

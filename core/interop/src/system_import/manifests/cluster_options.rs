@@ -1,44 +1,29 @@
-//! The settings that a cluster's members declare in their environment and arguments.
+//! The settings that workloads, above all a cluster's members, declare in their environment and arguments.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 
+use super::addresses::ADDRESS_KEYS;
 use super::system::printable;
 
 /// The endings of options whose value is a credential.
 const CREDENTIALS: [&str; 7] =
     ["pass", "passwd", "password", "secret", "token", "key", "masterauth"];
 
-/// The last words of options that name, address or locate something, and so do not affect a run.
-const WIRING: [&str; 26] = [
-    "address",
-    "cluster",
-    "connect",
-    "create",
-    "dbpath",
-    "dir",
-    "dirs",
-    "host",
-    "hostname",
-    "id",
-    "ip",
-    "join",
-    "listeners",
-    "map",
-    "name",
-    "names",
-    "port",
-    "replicaof",
-    "replset",
-    "roles",
-    "seeds",
-    "server",
-    "servers",
-    "topic",
-    "urls",
-    "voters",
+/// The last words of options that name or locate something, or that control logging, and so do not affect a run. Neither do addresses.
+#[rustfmt::skip]
+const INERT_WORDS: &[&str] = &[
+    "a", "app", "b", "bind", "cluster", "connect", "create", "dbpath", "debug", "dir", "dirs", "h", "id", "ip", "jar", "join", "l", "level", "listen",
+    "listeners", "log", "logfile", "loglevel", "map", "name", "names", "noinput", "p", "pidfile", "port", "replicaof", "replset", "roles", "seeds",
+    "inspect", "reload", "topic", "user", "username", "verbose", "voters",
 ];
+
+/// Programs whose own short flags only say what to run.
+const LAUNCHERS: [&str; 8] = ["sh", "bash", "ash", "set", "env", "python", "python3", "exec"];
+
+/// Flags that may only introduce a `name=value` setting.
+const SETTING_FLAGS: [&str; 4] = ["--override", "--set", "--config", "-c"];
 
 /// A declared setting. Its value may be a secret, and is never reported.
 #[derive(Debug)]
@@ -48,6 +33,12 @@ pub(super) struct LaunchOption {
 }
 
 impl LaunchOption {
+    /// True for the option that makes Redis log each write to disk.
+    pub(super) fn enables_append_only_file(&self) -> bool {
+        ["appendonly", "redis_aof_enabled"].contains(&canonical_name(&self.name).as_str())
+            && self.value == "yes"
+    }
+
     /// Parses an environment variable, or a command line if `key` is empty.
     pub(super) fn parse(key: &str, text: &str) -> Vec<Self> {
         let option = |name: &str, value: &str| Self { name: name.into(), value: value.into() };
@@ -59,9 +50,20 @@ impl LaunchOption {
             .map(|factor| option("replication_factor", &factor.to_string()));
         let mut options: Vec<_> = factors.collect();
         while let Some(word) = words.next() {
-            match word.split_once('=') {
-                Some((name, value)) if is_option_name(name) || is_property_name(name) => {
-                    options.push(option(name, value));
+            if LAUNCHERS.contains(&word.rsplit('/').next().unwrap_or_default()) {
+                while words
+                    .next_if(|next| is_option_name(next) && !next.starts_with("--"))
+                    .is_some()
+                {}
+                continue;
+            }
+            let is_setting = |next: &&str| !is_option_name(next) && next.contains('=');
+            let setting = words.next_if(|next| SETTING_FLAGS.contains(&word) && is_setting(next));
+            match setting.unwrap_or(word).split_once('=') {
+                Some((name, value))
+                    if setting.is_some() || is_option_name(name) || is_property_name(name) =>
+                {
+                    options.push(option(without_attached_value(name), value));
                 }
                 // The next word is the secret, even if it looks like an option.
                 None if is_option_name(word) && is_credential(word) => {
@@ -69,7 +71,8 @@ impl LaunchOption {
                 }
                 None if is_option_name(word) => {
                     let value = words.next_if(|next| !is_option_name(next));
-                    options.push(option(word, value.map_or("true", |it| it.trim_matches(':'))));
+                    let value = value.map_or("true", |it| it.trim_matches(':'));
+                    options.push(option(without_attached_value(word), value));
                 }
                 _ => {}
             }
@@ -90,10 +93,25 @@ fn datacentre_factors(text: &str) -> impl Iterator<Item = u64> {
     keyspaces.map(move |map| split_words(map).filter_map(factor).sum())
 }
 
-/// Whether the word is a long flag, or the replication factor of a CQL statement. Three flags only introduce a property.
+/// Whether the word is a flag, or the replication factor of a CQL statement.
 fn is_option_name(word: &str) -> bool {
-    let is_flag = word.starts_with('-') && word.len() > 4;
-    is_flag && !matches!(word, "--override" | "--set" | "--config") || word == "replication_factor"
+    let is_flag = word.starts_with('-')
+        && word.trim_start_matches('-').starts_with(|letter: char| letter.is_ascii_alphabetic());
+    is_flag || word == "replication_factor"
+}
+
+/// Cuts a value, which may be a secret, off a short flag: `-pSECRET` gives `-p`. Go's long flags and Java's properties also have one dash.
+fn without_attached_value(flag: &str) -> &str {
+    let Some(name) = flag.strip_prefix('-').filter(|name| !name.starts_with('-')) else {
+        return flag;
+    };
+    let is_word = name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'-' | b'.' | b'_'));
+    match name.as_bytes() {
+        [b'X', ..] => flag.get(..4).unwrap_or(flag),
+        [b'D', ..] => flag,
+        [first, ..] if is_word && (*first != b'p' || name.contains('-')) => flag,
+        _ => flag.get(..2).unwrap_or(flag),
+    }
 }
 
 fn is_property_name(word: &str) -> bool {
@@ -144,10 +162,21 @@ impl<'a> ClusterOptions<'a> {
     }
 
     /// The unused options that may affect the real cluster's behaviour, as the manifests spell them.
-    pub(super) fn ignored_names(&self) -> BTreeSet<String> {
-        let is_wiring = |name: &str| name.rsplit('_').next().is_some_and(|it| WIRING.contains(&it));
-        let ignored = self.0.iter().filter(|(name, _)| !is_wiring(name) && !is_credential(name));
-        ignored.flat_map(|(_, options)| options).map(|option| printable(&option.name)).collect()
+    fn ignored_names(&self) -> Vec<String> {
+        let is_inert = |name: &str| {
+            let last_word = name.rsplit('_').next().unwrap_or_default();
+            INERT_WORDS.contains(&last_word) || ADDRESS_KEYS.contains(&last_word)
+        };
+        let ignored = self.0.iter().filter(|(name, _)| !is_inert(name) && !is_credential(name));
+        let spellings = |(_, options): (_, &Vec<&LaunchOption>)| {
+            options.iter().map(|option| printable(&option.name)).collect::<BTreeSet<_>>()
+        };
+        ignored.flat_map(spellings).collect()
+    }
+
+    pub(super) fn ignored_note(&self, node: &str) -> Option<String> {
+        let names = self.ignored_names().join(", ");
+        (!names.is_empty()).then(|| format!("These settings of {node} are ignored: {names}."))
     }
 }
 
@@ -273,6 +302,6 @@ mod tests {
         let options = LaunchOption::parse("", "--lag 1 --requirepass --hunter2 --lag=2 --port 1");
         let mut options = ClusterOptions::new(options.iter());
         assert_eq!(options.take("lag", 0..=9), None);
-        assert_eq!(Vec::from_iter(options.ignored_names()), ["--lag"]);
+        assert_eq!(options.ignored_names(), ["--lag"]);
     }
 }

@@ -3,11 +3,18 @@
 use serde_json::{Map, Value, json};
 
 use super::cluster_options::arbiter_hosts;
-use super::pod;
+use super::duties::Duty;
 use super::system::{
-    DeclaredSystem, MEMORY_LIMITS_NOTE, NamespacedName, Notes, Service, Workload, list_items,
-    printable, scalar_entries, scalar_text, whole_number,
+    DeclaredSystem, NamespacedName, Notes, Service, Workload, list_items, printable,
+    scalar_entries, scalar_text, whole_number,
 };
+use super::{keys, pod};
+
+/// The kind of a workload that comes from a Compose file.
+pub(super) const SERVICE_KIND: &str = "Compose service";
+
+/// The lists to which a later file adds, instead of replacing them.
+const MERGED_LISTS: [&str; 2] = ["links", "ports"];
 
 /// Maximum number of services in a chain of `extends`.
 const MAX_EXTENDS: usize = 32;
@@ -22,13 +29,22 @@ pub(super) fn extract_services(document: &Value) -> Option<Value> {
         None => services.values().all(is_service),
     };
     for service in services.values_mut().filter(|_| is_compose) {
-        if let Some(Value::Array(list)) = service.get("environment") {
-            let pairs = list.iter().filter_map(|variable| variable.as_str()?.split_once('='));
-            let map: Map<_, _> = pairs.map(|(key, value)| (key.to_owned(), json!(value))).collect();
-            service["environment"] = map.into();
+        for key in ["environment", "labels", "depends_on"] {
+            if let Some(Value::Array(list)) = service.get(key) {
+                service[key] = list_to_map(list, key == "depends_on");
+            }
         }
     }
     (is_compose && !services.is_empty()).then(|| services.into())
+}
+
+/// Converts a list of `key=value`, or of names, to the map that Compose also accepts.
+fn list_to_map(list: &[Value], has_names: bool) -> Value {
+    let entry = |text: &str| match text.split_once('=') {
+        Some((key, value)) => Some((key.to_owned(), json!(value))),
+        None => has_names.then(|| (text.to_owned(), json!({}))),
+    };
+    list.iter().filter_map(Value::as_str).filter_map(entry).collect::<Map<_, _>>().into()
 }
 
 /// Overrides values as a later Compose file does.
@@ -36,7 +52,13 @@ pub(super) fn merge(base: &mut Value, overrides: Value) {
     match (base, overrides) {
         (Value::Object(base_map), Value::Object(override_map)) => {
             for (key, value) in override_map {
-                merge(base_map.entry(key).or_insert(Value::Null), value);
+                let is_merged_list = MERGED_LISTS.contains(&key.as_str());
+                match (base_map.entry(key).or_insert(Value::Null), value) {
+                    (Value::Array(items), Value::Array(more)) if is_merged_list => {
+                        items.extend(more)
+                    }
+                    (slot, value) => merge(slot, value),
+                }
             }
         }
         (_, Value::Null) => {}
@@ -109,13 +131,47 @@ pub(super) fn add_services(services: &Value, override_mask: &Value, system: &mut
         });
         system.workloads.push(workload);
     }
+    let conditions = services.as_object().into_iter().flat_map(Map::values);
+    let conditions = conditions.filter_map(|service| service["depends_on"].as_object()).flatten();
+    for (name, _) in
+        conditions.filter(|(_, it)| it["condition"] == "service_completed_successfully")
+    {
+        let one_off = system.workloads.iter_mut().find(|workload| workload.id.name == *name);
+        if let Some(workload) = one_off {
+            workload.duty = Duty::Auxiliary;
+        }
+    }
+}
+
+/// Reads the keys that say how a service is connected to the others.
+fn read_connections(service: &Value, workload: &mut Workload) {
+    let dependencies = service["depends_on"].as_object().into_iter().flat_map(Map::keys);
+    workload.start_dependencies.extend(dependencies.cloned());
+    for link in list_items(&service["links"]).iter().filter_map(Value::as_str) {
+        let (name, alias) = link.split_once(':').unwrap_or((link, link));
+        workload.start_dependencies.push(name.to_owned());
+        workload.host_aliases.insert(alias.to_ascii_lowercase(), name.to_owned());
+    }
+    let mut labels = scalar_entries(&service["labels"]);
+    labels.extend(scalar_entries(&service["deploy"]["labels"]));
+    for label in list_items(&service["deploy"]["labels"]).iter().filter_map(Value::as_str) {
+        labels.extend(label.split_once('=').map(|(key, value)| (key.into(), value.into())));
+    }
+    let has_route =
+        labels.keys().any(|key| key.starts_with("traefik.") || key.starts_with("caddy"));
+    workload.is_routed = has_route && labels.get("traefik.enable").is_none_or(|it| it != "false")
+        || service["environment"].get("VIRTUAL_HOST").is_some();
+    let build = &service["build"];
+    let context = build.as_str().or(build["context"].as_str());
+    let built_code = context.map(|context| format!("{context} {}", build["dockerfile"]));
+    workload.code = workload.code.take().or(built_code);
 }
 
 fn read_workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
     let deploy = &service["deploy"];
     let mut workload = Workload {
         id: NamespacedName { name: name.to_owned(), namespace: None },
-        kind: "Compose service".to_owned(),
+        kind: SERVICE_KIND.to_owned(),
         replicas: whole_number(&deploy["replicas"]).or_else(|| whole_number(&service["scale"])),
         ..Workload::default()
     };
@@ -133,11 +189,10 @@ fn read_workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
     for (key, value) in scalar_entries(&service["environment"]) {
         workload.collect_addresses(&key, &value);
     }
-    for key in ["entrypoint", "command"] {
-        let words = list_items(&service[key]).iter().chain([&service[key]]);
-        workload
-            .record_launch_words("", &words.filter_map(scalar_text).collect::<Vec<_>>().join(" "));
-    }
+    let words = ["entrypoint", "command"].map(|key| &service[key]);
+    let words = words.into_iter().flat_map(|words| list_items(words).iter().chain([words]));
+    workload.collect_addresses("", &words.filter_map(scalar_text).collect::<Vec<_>>().join(" "));
+    read_connections(service, &mut workload);
     let check = &service["healthcheck"];
     // A replica set is often initiated by its health check.
     workload.arbiter_hosts.extend(arbiter_hosts(&check["test"].to_string()));
@@ -164,13 +219,13 @@ fn read_workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
         workload.settings.insert("rollout", rollout);
     }
     report_unmodelled(name, service, notes);
+    if workload.role.is_simulated() {
+        keys::COMPOSE_SERVICE.report_others(service, name, notes);
+    }
     workload
 }
 
 fn report_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
-    let deploy = &service["deploy"];
-    let resources = &deploy["resources"];
-    let update = &deploy["update_config"];
     for (value, introduction) in [
         (
             &service["env_file"],
@@ -180,30 +235,16 @@ fn report_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
             &service["extends"]["file"],
             "The `extends` file of these services is not read; import the output of `docker compose config` to include it",
         ),
-        (&resources["limits"]["memory"], MEMORY_LIMITS_NOTE),
-        (&service["mem_limit"], MEMORY_LIMITS_NOTE),
         (
             &service["profiles"],
             "Compose starts these services only if one of their `profiles` is active, but they are always imported",
-        ),
-        (
-            &service["healthcheck"]["start_period"],
-            "The `start_period` of a health check is not modelled for",
-        ),
-        (
-            &service["depends_on"],
-            "`depends_on` only sets the start order, so no calls are inferred from it for",
-        ),
-        (
-            &update["delay"],
-            "The delay between the batches of a rolling update (`update_config.delay`) is not modelled for",
         ),
     ] {
         if !value.is_null() {
             notes.add_to_list(introduction, name);
         }
     }
-    if deploy["mode"] == "global" {
+    if service["deploy"]["mode"] == "global" {
         notes.add_to_list("The replica count of these services is assumed, because `mode: global` runs one replica per host and the number of hosts is unknown", name);
     }
 }

@@ -32,10 +32,12 @@ pub(super) struct Ensemble {
 }
 
 impl Workload {
-    /// Records the words in a product's environment variable, or in its arguments if `key` is empty.
+    /// Records the options and words in a product's environment variable, or in a workload's arguments if `key` is empty.
     pub(super) fn record_launch_words(&mut self, key: &str, value: &str) {
-        if self.product.is_some() {
+        if self.product.is_some() || key.is_empty() {
             self.launch_options.extend(LaunchOption::parse(key, value));
+        }
+        if self.product.is_some() {
             self.arbiter_hosts.extend(arbiter_hosts(value));
             let text = format!("{key} {value}").to_ascii_lowercase();
             let words = text
@@ -329,7 +331,7 @@ impl DeclaredSystem {
             };
             let mut declared = self.declared_cluster(ensemble);
             let cluster = ClusterNode::new(*product, &mut declared);
-            let ignored = ignored_note(node, &declared.options);
+            let ignored = declared.options.ignored_note(node);
             if declared.arbiters > 0 {
                 self.notes.add_to_list(
                     "Arbiters store no data, so they are left out of these clusters",
@@ -368,30 +370,10 @@ impl DeclaredSystem {
                 self.notes.add_to_list(introduction, &label);
             }
         }
-        self.report_unread_settings();
-    }
-
-    /// Names the settings of the servers that are in no cluster, and says once which sources of settings are not read.
-    fn report_unread_settings(&mut self) {
-        let mut notes = Vec::new();
-        for (id, workload) in self.workloads.iter().enumerate() {
-            if let (None, Some(node)) = (self.ensemble_of(id), &workload.node_name) {
-                notes.extend(ignored_note(
-                    node,
-                    &ClusterOptions::new(workload.launch_options.iter()),
-                ));
-            }
-        }
         if self.workloads.iter().any(|workload| workload.product.is_some()) {
-            notes.push(UNREAD_SOURCES_NOTE.to_owned());
+            self.notes.general.push(UNREAD_SOURCES_NOTE.to_owned());
         }
-        self.notes.general.extend(notes);
     }
-}
-
-fn ignored_note(node: &str, options: &ClusterOptions<'_>) -> Option<String> {
-    let names = Vec::from_iter(options.ignored_names()).join(", ");
-    (!names.is_empty()).then(|| format!("These settings of {node} are ignored: {names}."))
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use super::duties::Duty;
 use super::system::Workload;
 use crate::system_import::slug::slug;
 
@@ -15,6 +16,12 @@ pub(super) enum Role {
     Consensus,
     Telemetry,
     LoadGenerator,
+}
+
+impl Role {
+    pub(super) fn is_simulated(self) -> bool {
+        !matches!(self, Self::Telemetry | Self::LoadGenerator)
+    }
 }
 
 /// A product whose instances can form a cluster.
@@ -129,7 +136,7 @@ fn named_product(image: &str, name: &str) -> Option<Product> {
 }
 
 impl Workload {
-    /// Sets the role and the product from the workload's name, and the image and command of its main container.
+    /// Sets the role, the product and the duty from the workload's name, and the image and command of its main container.
     pub(super) fn classify(&mut self, image: &str, command: [&Value; 2]) {
         self.role = infer_role(image, &self.id.name);
         self.product =
@@ -137,8 +144,12 @@ impl Workload {
         self.is_sentinel = contains_keyword(base_name(image), &["sentinel"])
             || self.id.name.ends_with("sentinel")
             || command.iter().any(|words| words.to_string().contains("-sentinel"));
-        self.is_memcached = base_name(image).contains("memcached");
-        self.detect_worker([base_name(image), &command[0].to_string(), &command[1].to_string()]);
+        self.holds_lists = self.role == Role::Cache
+            && !self.is_sentinel
+            && !format!("{} {}", base_name(image), self.id.name).contains("memcache");
+        let command = format!("{} {}", command[0], command[1]);
+        self.duty = Duty::infer(&self.id.name, base_name(image), &command);
+        self.code = Some(image.to_owned()).filter(|image| !image.is_empty());
     }
 }
 

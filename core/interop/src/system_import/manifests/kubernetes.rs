@@ -8,7 +8,7 @@ use super::system::{
     DeclaredSystem, NamespacedName, Service, Workload, WorkloadId, list_items, printable,
     scalar_entries, whole_number,
 };
-use super::{autoscaler, lag, pod};
+use super::{autoscaler, keys, lag, pod};
 
 const WORKLOAD_KINDS: &[&str] = &[
     "Deployment",
@@ -77,6 +77,7 @@ pub(super) fn add_resources(resources: &[Value], system: &mut DeclaredSystem) {
         rollouts.filter_map(|rollout| referenced_deployment(&manifests, rollout)).collect();
     for resource in manifests.iter().copied() {
         let api_version = resource["apiVersion"].as_str().unwrap_or_default();
+        report_unread_keys(resource, system);
         if has_kind(resource, WORKLOAD_KINDS) {
             // `kubectl get` output also lists the ReplicaSets and Pods that each Deployment owns; skip those.
             let is_owned = has_kind(resource, &["Pod", "ReplicaSet", "ReplicationController"])
@@ -113,6 +114,23 @@ pub(super) fn add_resources(resources: &[Value], system: &mut DeclaredSystem) {
     // A strategy's percentages refer to the number of replicas, which an autoscaler may have changed.
     for (id, spec) in specs {
         pod::read_strategy(spec, &mut system.workloads[id], &mut system.notes);
+    }
+}
+
+/// Names the unknown keys of a resource other than a workload.
+fn report_unread_keys(resource: &Value, system: &mut DeclaredSystem) {
+    let name = resource_name(resource).name;
+    let keys = match kind(resource) {
+        "Service" if resource["apiVersion"] == "v1" => keys::SERVICE,
+        "Ingress" => keys::INGRESS,
+        "HorizontalPodAutoscaler" => keys::AUTOSCALER,
+        "ScaledObject" => keys::SCALED_OBJECT,
+        _ => return,
+    };
+    keys.report_others(resource, &name, &mut system.notes);
+    // The clients of a headless Service choose a pod themselves.
+    if resource["spec"]["clusterIP"] == "None" {
+        system.notes.add_unread_key("clusterIP: None".to_owned(), &name);
     }
 }
 
@@ -194,6 +212,12 @@ fn add_workload(
         ..Workload::default()
     };
     pod::read_spec(&template["spec"], manifests, &mut workload, &mut system.notes);
+    if workload.role.is_simulated() {
+        keys::POD.report_others(template, &name, &mut system.notes);
+        if kind != "Pod" {
+            keys::CONTROLLER.report_others(resource, &name, &mut system.notes);
+        }
+    }
     system.workloads.push(workload);
     Some(system.workloads.len() - 1)
 }

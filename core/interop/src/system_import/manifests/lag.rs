@@ -2,9 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::images::Role;
 use super::kubernetes::resource_name;
-use super::system::{DeclaredSystem, Notes, WorkloadId, list_items, scalar_text, whole_number};
+use super::system::{Notes, list_items, scalar_text, whole_number};
 
 /// The note that precedes the list of services whose consumer lag cannot be simulated.
 pub(super) const NO_SUBSCRIPTION_NOTE: &str = "These services scale on consumer lag but consume no simulated topic, so their autoscalers are left out; subscribe each to a broker's topic and set `autoscale.lag`";
@@ -85,22 +84,4 @@ fn trigger_to_metric(trigger: &Value) -> Value {
     let is_average_length =
         metric_type != "Value" && settings.get("mode").is_none_or(|mode| mode == "QueueLength");
     json!({ "external": { "metricName": "lag", "targetAverageValue": lag.filter(|_| is_average_length) } })
-}
-
-impl DeclaredSystem {
-    /// Finds the broker that a lag-scaled workload consumes from: a broker whose address it has, or else the system's only broker.
-    pub(super) fn consumed_broker(&self, id: WorkloadId) -> Option<WorkloadId> {
-        let workload =
-            Some(&self.workloads[id]).filter(|workload| workload.role == Role::Service)?;
-        workload.settings.get("autoscale")?.get("lag")?;
-        let is_broker = |id: &WorkloadId| self.workloads[*id].role == Role::Broker;
-        let outgoing_edges = self.service_references.iter().filter(|(from, _)| *from == id);
-        let mut dependencies =
-            outgoing_edges.flat_map(|(_, to)| self.services[*to].workloads.iter().copied());
-        let mut brokers = (0..self.workloads.len())
-            .filter(|id| is_broker(id) && self.cluster_representative(*id) == *id);
-        let addressed_broker =
-            dependencies.find(is_broker).map(|id| self.cluster_representative(id));
-        addressed_broker.or(brokers.next().filter(|_| brokers.next().is_none()))
-    }
 }

@@ -4,11 +4,12 @@
 //! |---|---|
 //! | `read` | recognises and parses the files |
 //! | `kubernetes`, `pod`, `autoscaler`, `compose` | turn them into a `DeclaredSystem` of workloads |
-//! | `addresses`, `images` | find the addresses that a workload has, and its kind |
-//! | `unread` | reports possible job queues, and call policies in variables |
+//! | `environment`, `addresses` | find a workload's variables, and the addresses in them |
+//! | `images`, `duties` | infer its kind, and what an application does |
+//! | `keys`, `unread` | name the keys, flags and variables that are not imported |
 //! | `ensembles` | groups the members of clustered products |
 //! | `cluster_nodes`, `cluster_options` | the node that stands for each product's cluster, and its declared settings |
-//! | `sketch` | a scenario from manifests alone |
+//! | `topology`, `queues`, `sketch` | the calls, the consumers and a scenario, from manifests alone |
 //! | `matching`, `self_time` | add manifests to a scenario that was fitted to traces |
 //! | [`top`], `cpu_demand` | read measured CPU usage, and turn it into CPU time per request |
 //! | `istio`, `subsets`, `traced_splits` | call policies and traffic splits |
@@ -21,13 +22,17 @@ mod cluster_nodes;
 mod cluster_options;
 mod compose;
 mod cpu_demand;
+mod duties;
 mod ensembles;
+mod environment;
 mod images;
 mod istio;
+mod keys;
 mod kubernetes;
 mod lag;
 mod matching;
 mod pod;
+mod queues;
 mod read;
 mod resources;
 mod self_time;
@@ -37,6 +42,9 @@ mod system;
 #[cfg(test)]
 mod tests;
 pub mod top;
+mod topology;
+#[cfg(test)]
+mod topology_tests;
 mod traced_splits;
 mod unread;
 

@@ -1,13 +1,11 @@
 //! Converts a pod template and an update strategy into the settings of a service.
 
-use std::collections::BTreeMap;
-
 use serde_json::{Value, json};
 
+use super::duties::Duty;
+use super::environment::Environment;
 use super::kubernetes::find_resource;
-use super::system::{
-    MEMORY_LIMITS_NOTE, Notes, Workload, list_items, scalar_entries, scalar_text, whole_number,
-};
+use super::system::{Notes, Workload, list_items, scalar_entries, scalar_text, whole_number};
 use super::{images, resources};
 
 /// A CPU quantity such as `250m` or `0.5`, in cores.
@@ -56,20 +54,21 @@ pub(super) fn read_spec(
         [&main_container["command"], &main_container["args"]],
     );
     resources::read_cpu_resources(pod, main_container, manifests, workload, notes);
-    if !main_container["resources"]["limits"]["memory"].is_null() {
-        notes.add_to_list(MEMORY_LIMITS_NOTE, &name);
-    }
     if pod["topologySpreadConstraints"].is_array() || pod["affinity"]["podAntiAffinity"].is_object()
     {
         notes.add_to_list("Topology spread constraints and pod anti-affinity are not modelled, so all pods run in one zone for", &name);
     }
     for container in containers {
-        for (key, value) in resolve_environment(container, manifests, workload) {
-            workload.collect_addresses(&key, &value);
+        let environment = Environment::of(container, manifests, workload);
+        for (key, value) in &environment.0 {
+            workload.collect_addresses(key, value);
         }
         let words = list_items(&container["command"]).iter().chain(list_items(&container["args"]));
-        workload
-            .collect_addresses("", &words.filter_map(scalar_text).collect::<Vec<_>>().join(" "));
+        let words = words.filter_map(scalar_text).map(|word| environment.expand(&word));
+        workload.collect_addresses("", &words.collect::<Vec<_>>().join(" "));
+    }
+    if workload.duty == Duty::Proxy {
+        read_routes(pod, manifests, workload);
     }
     for (field, key) in [
         ("startup", "startupProbe"),
@@ -109,34 +108,14 @@ fn read_shutdown(pod: &Value, main_container: &Value, name: &str, notes: &mut No
     shutdown
 }
 
-/// The variables of a container, with references to a `ConfigMap` or a label resolved.
-fn resolve_environment(
-    container: &Value,
-    manifests: &[&Value],
-    workload: &Workload,
-) -> BTreeMap<String, String> {
-    let config_map_data = |reference: &Value| {
-        Some(&find_resource(manifests, "ConfigMap", reference.get("name")?, &workload.id)?["data"])
-    };
-    let maps = list_items(&container["envFrom"])
-        .iter()
-        .filter_map(|source| config_map_data(&source["configMapRef"]));
-    let mut variables: BTreeMap<_, _> = maps.flat_map(scalar_entries).collect();
-    for variable in list_items(&container["env"]) {
-        let source = &variable["valueFrom"];
-        let from_map = || {
-            let reference = &source["configMapKeyRef"];
-            scalar_text(&config_map_data(reference)?[reference["key"].as_str()?])
-        };
-        let from_label = || {
-            let key =
-                source["fieldRef"]["fieldPath"].as_str()?.strip_prefix("metadata.labels['")?;
-            workload.labels.get(key.strip_suffix("']")?).cloned()
-        };
-        let value = scalar_text(&variable["value"]).or_else(from_map).or_else(from_label);
-        variables.extend(scalar_text(&variable["name"]).zip(value));
+/// Finds a proxy's backends in the `ConfigMap`s that its pod mounts.
+fn read_routes(pod: &Value, manifests: &[&Value], workload: &mut Workload) {
+    for name in list_items(&pod["volumes"]).iter().filter_map(|it| it["configMap"].get("name")) {
+        let files = find_resource(manifests, "ConfigMap", name, &workload.id);
+        for (_, file) in files.into_iter().flat_map(|map| scalar_entries(&map["data"])) {
+            workload.collect_routes(&file);
+        }
     }
-    variables
 }
 
 /// Converts a Kubernetes probe. Omitted and zero fields are left unset, because the scenario has the same defaults.
@@ -203,7 +182,8 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     };
     let limits = strategy.get("canary").unwrap_or(&strategy["rollingUpdate"]);
     let mut surge = pod_count(&limits["maxSurge"], f64::ceil);
-    let mut unavailable = pod_count(&limits["maxUnavailable"], f64::floor);
+    let round = if workload.kind == "DaemonSet" { f64::ceil } else { f64::floor };
+    let mut unavailable = pod_count(&limits["maxUnavailable"], round);
     match workload.kind.as_str() {
         "Pod" | "ReplicaSet" | "ReplicationController" => return,
         _ if strategy["type"] == "OnDelete" => {

@@ -188,7 +188,6 @@ impl Manifests {
         compose::add_services(&services, &override_mask, &mut system);
         system.resolve_addresses();
         system.find_ensembles();
-        system.report_unread();
         Ok(system)
     }
 }

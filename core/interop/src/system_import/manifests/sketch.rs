@@ -2,29 +2,25 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::params::{Issues, shorten};
+use netsplit_base::params::{Field, Issues, shorten};
 use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Provenance::{Assumed, Declared};
 use serde_json::{Value, json};
 
-use super::images::Role;
+use super::duties::Duty;
+use super::images::{Product, Role};
 use super::system::{DeclaredSystem, STORE_SETTINGS_NOTE, WorkloadId};
+use super::topology::CallGraph;
 use crate::system_import::draft::ScenarioDraft;
 use crate::system_import::slug::SlugAllocator;
 use crate::system_import::{FileRead, FitReport, Model};
 
-const ASSUMPTIONS_NOTE: &str = "Manifests do not specify the request rate, service times or calls between services, so the importer assumes all three. A service address in a workload's configuration does not prove that the workload calls that service. Connect the nodes in the editor, or import traces to infer the calls between them.";
+const ASSUMPTIONS_NOTE: &str = "Manifests do not specify the request rate, service times or calls between services, so the importer assumes all three. An address in a workload's configuration, a `depends_on` entry or a proxy's presence does not prove a call. Connect the nodes in the editor, or import traces to infer the calls between them.";
 
 const CLIENT: &str = "users";
 
-/// Maximum number of calls that one request may cause.
-const MAX_CALLS: usize = 100;
-
-/// Parts of the names of services that usually receive the users' requests.
-const FRONTEND_WORDS: [&str; 7] = ["front", "gateway", "ingress", "edge", "web", "-ui", "page"];
-
-/// For each caller, the workloads behind each of its addresses.
-type CallGraph = BTreeMap<WorkloadId, Vec<Vec<WorkloadId>>>;
+/// The requests that a proxy can hold at once: nginx's default `worker_connections`.
+const PROXY_CONCURRENCY: u32 = 512;
 
 impl DeclaredSystem {
     /// The model of a system without traces.
@@ -44,8 +40,8 @@ impl DeclaredSystem {
         self.notes.general.push(ASSUMPTIONS_NOTE.to_owned());
         self.name_nodes();
         self.add_splits(&mut draft);
-        let entry = self.likely_entry_service();
-        let calls = self.infer_calls(entry);
+        let (entry, calls) = self.infer_topology();
+        self.record_possible_roles(&mut draft);
         self.report_unreachable(entry, &calls);
         for id in 0..self.workloads.len() {
             self.add_node(&mut draft, id, &calls);
@@ -110,9 +106,17 @@ impl DeclaredSystem {
         true
     }
 
+    /// Stores the open roles in the scenario, so that a result that rests on one is inconclusive.
+    fn record_possible_roles(&mut self, draft: &mut ScenarioDraft) {
+        for (id, role) in &self.possible_roles {
+            if let Some(node) = &self.workloads[*id].node_name {
+                draft.scenario["recorded"]["possible_roles"][node] = role.write();
+                self.notes.general.push(role.sentence(node));
+            }
+        }
+    }
+
     fn report_unreachable(&mut self, entry: Option<WorkloadId>, calls: &CallGraph) {
-        let ids = 0..self.workloads.len();
-        let brokers: Vec<_> = ids.clone().map(|id| self.consumed_broker(id)).collect();
         let mut reachable = BTreeSet::new();
         let mut pending = Vec::from_iter(entry);
         while let Some(id) = pending.pop() {
@@ -121,10 +125,9 @@ impl DeclaredSystem {
                     self.traffic_splits.iter().filter(|split| split.workloads.contains(&id));
                 pending.extend(splits.flat_map(|split| &split.workloads));
                 pending.extend(calls.get(&id).into_iter().flatten().flatten());
-                pending.extend(ids.clone().filter(|other| brokers[*other] == Some(id)));
             }
         }
-        for id in ids.filter(|id| !reachable.contains(id)) {
+        for id in (0..self.workloads.len()).filter(|id| !reachable.contains(id)) {
             if self.workloads[id].node_name.is_some() && self.cluster_representative(id) == id {
                 let label = self.node_label(id);
                 self.notes.add_to_list("No simulated request reaches these nodes, so faults in them cannot be tested until you connect them", &label);
@@ -146,62 +149,6 @@ impl DeclaredSystem {
         }
     }
 
-    /// The service that most likely receives the users' requests.
-    fn likely_entry_service(&self) -> Option<WorkloadId> {
-        let is_simulated = |id: &WorkloadId| self.workloads[*id].node_name.is_some();
-        let services = (0..self.workloads.len()).filter(is_simulated);
-        let services = services.filter(|id| self.workloads[*id].role == Role::Service);
-        services.rev().max_by_key(|id| {
-            let selects = |service: usize| self.services[service].workloads.contains(id);
-            let is_called =
-                self.service_references.iter().any(|(from, to)| is_simulated(from) && selects(*to));
-            let is_exposed = (0..self.services.len())
-                .any(|service| self.services[service].is_exposed && selects(service));
-            let is_frontend =
-                FRONTEND_WORDS.iter().any(|part| self.workloads[*id].id.name.contains(part));
-            let callee_count =
-                self.service_references.iter().filter(|(from, _)| from == id).count();
-            (
-                self.consumed_broker(*id).is_none(),
-                usize::from(is_frontend) + usize::from(is_exposed) + usize::from(!is_called),
-                is_frontend,
-                callee_count,
-            )
-        })
-    }
-
-    /// Infers one call for each configured address. Skips a call that would form a cycle or make one request cause more than [`MAX_CALLS`] calls.
-    fn infer_calls(&mut self, entry: Option<WorkloadId>) -> CallGraph {
-        let mut edges: Vec<_> = self.service_references.iter().copied().collect();
-        edges.sort_by_key(|(from, _)| Some(*from) != entry);
-        let mut calls = CallGraph::new();
-        for (from, service) in edges {
-            let selected_workloads = self.services[service].workloads.iter();
-            let group: BTreeSet<_> =
-                selected_workloads.map(|id| self.cluster_representative(*id)).collect();
-            let caller = &self.workloads[from];
-            let mut group = Vec::from_iter(group);
-            let source_broker = self.consumed_broker(from);
-            group
-                .retain(|id| self.workloads[*id].node_name.is_some() && Some(*id) != source_broker);
-            let callees = calls.entry(from).or_default();
-            if caller.role != Role::Service
-                || caller.node_name.is_none()
-                || group.is_empty()
-                || callees.contains(&group)
-            {
-                continue;
-            }
-            callees.push(group);
-            if !entry.into_iter().chain([from]).all(|start| is_within_call_limit(&calls, start)) {
-                calls.entry(from).or_default().pop();
-                let edge = format!("{} -> {}", caller.id.name, self.services[service].id.name);
-                self.notes.add_to_list("These calls, inferred from configured addresses, are not simulated because they would form a cycle or cause too many calls per request", &edge);
-            }
-        }
-        calls
-    }
-
     fn add_node(&mut self, draft: &mut ScenarioDraft, id: WorkloadId, calls: &CallGraph) {
         let workload = &self.workloads[id];
         let label = self.node_label(id);
@@ -215,25 +162,18 @@ impl DeclaredSystem {
         let mut node_json = match role {
             Role::Database => json!({ "kind": "database" }),
             Role::Cache => json!({ "kind": "cache" }),
-            Role::Broker => {
-                let consumers = self.ensure_consumers(draft, id);
-                json!({ "kind": "broker", "topics": { (node.as_str()): { "to": consumers } } })
-            }
-            _ => {
-                let mut steps = vec![json!({ "work": "1ms" }), json!({ "wait": "4ms" })];
-                steps.extend(
-                    calls.get(&id).into_iter().flatten().map(|group| self.call_step(group)),
-                );
-                json!({ "kind": "service", "handlers": { "any": steps } })
-            }
+            Role::Broker => self.broker_node(draft, id, &node),
+            _ => self.application_node(id, calls.get(&id).map_or(&[], Vec::as_slice)),
         };
+        let is_service = node_json["kind"] == "service";
         if label != node {
             node_json["label"] = json!(shorten(&label));
         }
         draft.set(&path, node_json, Assumed);
-        if role == Role::Service {
+        if is_service {
             return self.apply_declared_settings(draft, &node, &[id], false);
         }
+        let workload = &self.workloads[id];
         if role == Role::Cache && workload.replicas.is_some() {
             draft.set(&format!("{path}.replicas"), json!(workload.initial_replicas()), Declared);
         } else if workload.initial_replicas() > 1 && self.ensemble_of(id).is_none() {
@@ -245,16 +185,53 @@ impl DeclaredSystem {
         self.notes.add_to_list(STORE_SETTINGS_NOTE, &label);
     }
 
-    /// The nodes that autoscale on their consumer lag at `broker`, or a placeholder consumer if there are none.
-    fn ensure_consumers(&self, draft: &mut ScenarioDraft, broker: WorkloadId) -> Vec<&str> {
-        let consumers =
-            (0..self.workloads.len()).filter(|id| self.consumed_broker(*id) == Some(broker));
-        let mut nodes: Vec<_> =
-            consumers.filter_map(|id| self.workloads[id].node_name.as_deref()).collect();
-        if nodes.is_empty() {
-            nodes.push(draft.add_placeholder_consumer());
+    /// A broker with one topic, which goes to its consumers, or to a placeholder if it has none.
+    fn broker_node(&mut self, draft: &mut ScenarioDraft, id: WorkloadId, node: &str) -> Value {
+        let consumers = self.consumers_of(id).filter_map(|id| self.workloads[id].node_name.clone());
+        let mut consumers: Vec<_> = consumers.collect();
+        if consumers.is_empty() {
+            consumers.push(draft.add_placeholder_consumer().to_owned());
         }
-        nodes
+        let mut broker = json!({ "kind": "broker", "topics": { node: { "to": consumers } } });
+        let workload = &mut self.workloads[id];
+        if workload.product != Some(Product::Kafka) {
+            broker["topics"][node]["delivery"] = json!("queue");
+        }
+        if workload.is_redis_queue() {
+            let option_count = workload.launch_options.len();
+            workload.launch_options.retain(|option| !option.enables_append_only_file());
+            if workload.launch_options.len() == option_count {
+                broker["keeps"] = json!("memory");
+            }
+        }
+        broker
+    }
+
+    /// A service that makes all of its calls, or a proxy that makes one of them.
+    fn application_node(&self, id: WorkloadId, callees: &[Vec<WorkloadId>]) -> Value {
+        let workload = &self.workloads[id];
+        let calls = callees.iter().map(|group| self.call_step(group));
+        let backends = callees.iter().flatten().map(|id| &self.workloads[*id]);
+        if workload.duty != Duty::Proxy
+            || callees.is_empty()
+            || backends.clone().any(|backend| backend.role != Role::Service)
+        {
+            let steps =
+                [json!({ "work": "1ms" }), json!({ "wait": "4ms" })].into_iter().chain(calls);
+            return json!({ "kind": "service", "handlers": { "any": steps.collect::<Value>() } });
+        }
+        // Only a service can have a CPU limit, an autoscaler, and replicas that leave the rotation.
+        let needs_service = workload.initial_replicas() > 1
+            || ["cpu", "autoscale"].iter().any(|key| workload.settings.contains_key(key))
+            || callees.iter().any(|group| self.split_of(group).is_some())
+            || backends.clone().any(|backend| backend.duty == Duty::Proxy);
+        if needs_service {
+            let routes: Value = calls.map(|call| json!({ "do": [call] })).collect();
+            let steps = json!([{ "work": "0.1ms" }, { "branch": routes }]);
+            return json!({ "kind": "service", "concurrency": PROXY_CONCURRENCY, "handlers": { "any": steps } });
+        }
+        let pools = backends.filter_map(|backend| Some((backend.node_name.clone()?, 1)));
+        json!({ "kind": "balancer", "to": pools.collect::<BTreeMap<_, _>>() })
     }
 
     /// A call to the workloads of a Service, through its balancer or in proportion to their replicas.
@@ -278,15 +255,4 @@ impl DeclaredSystem {
         let branch = |id: &WorkloadId| json!({ "weight": self.workloads[*id].initial_replicas(), "do": [call(*id)] });
         json!({ "branch": group.iter().map(branch).collect::<Vec<_>>() })
     }
-}
-
-fn is_within_call_limit(calls: &CallGraph, start: WorkloadId) -> bool {
-    let mut pending = vec![start];
-    for _ in 0..=MAX_CALLS {
-        let Some(caller) = pending.pop() else {
-            return true;
-        };
-        pending.extend(calls.get(&caller).into_iter().flatten().flatten());
-    }
-    pending.is_empty()
 }

@@ -4,25 +4,23 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::{join_names, shorten};
 use netsplit_scenario::runner;
+use netsplit_scenario::scenario::PossibleRole;
 use netsplit_scenario::scenario::Provenance::Declared;
 use serde_json::{Value, json};
 
-use super::addresses::Address;
+use super::addresses::{Address, Reference};
 use super::cluster_options::LaunchOption;
+use super::duties::Duty;
 use super::ensembles::Ensemble;
 use super::images::{Product, Role};
 use super::lag::NO_SUBSCRIPTION_NOTE;
 use super::resources::CpuRequests;
 use super::subsets::TrafficSplit;
-use super::unread::Purpose;
 use crate::system_import::draft::ScenarioDraft;
 use crate::system_import::report::{FitReport, WorkloadRead};
 
 /// The note that precedes the list of stores whose settings are ignored.
-pub(super) const STORE_SETTINGS_NOTE: &str = "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers";
-
-/// The note that precedes the list of workloads with a memory limit.
-pub(super) const MEMORY_LIMITS_NOTE: &str = "Memory limits are not modelled for";
+pub(super) const STORE_SETTINGS_NOTE: &str = "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches, brokers and balancers";
 
 /// An index into [`DeclaredSystem::workloads`].
 pub(super) type WorkloadId = usize;
@@ -59,10 +57,17 @@ pub(super) struct Workload {
     pub(super) product: Option<Product>,
     /// True if the workload runs Redis Sentinel, and stores no data.
     pub(super) is_sentinel: bool,
-    /// True for a cache that cannot hold a queue.
-    pub(super) is_memcached: bool,
-    /// True if its name or command is that of a job queue's worker.
-    pub(super) is_worker: bool,
+    /// True for Redis and compatible caches, which can also hold a job queue.
+    pub(super) holds_lists: bool,
+    pub(super) duty: Duty,
+    /// The image or build context, which tells which workloads run the same code.
+    pub(super) code: Option<String>,
+    /// True if its labels or variables ask a proxy such as Traefik for a route.
+    pub(super) is_routed: bool,
+    /// The Compose services that must run before it starts.
+    pub(super) start_dependencies: Vec<String>,
+    /// The host names that only this workload has for other services, in lower case, with the names of those services.
+    pub(super) host_aliases: BTreeMap<String, String>,
     /// The names of its environment variables that set a retry, a limit or a timeout.
     pub(super) policy_variables: BTreeSet<String>,
     /// The declared replica count; `None` if the manifest does not set one.
@@ -77,7 +82,7 @@ pub(super) struct Workload {
     pub(super) addresses: Vec<Address>,
     /// If it has a `product`: the words of its arguments and environment, in lower case. They are never reported.
     pub(super) launch_words: Vec<String>,
-    /// If it has a `product`: the settings in its arguments and environment.
+    /// The settings in its arguments and, if it has a `product`, in its environment.
     pub(super) launch_options: Vec<LaunchOption>,
     /// The hosts that its commands make `MongoDB` arbiters.
     pub(super) arbiter_hosts: Vec<String>,
@@ -96,6 +101,10 @@ impl Workload {
             Some((min, max)) if declared_count > 0 => declared_count.min(max).max(min),
             _ => declared_count,
         }
+    }
+
+    pub(super) fn has_code_of(&self, other: &Self) -> bool {
+        self.code.is_some() && self.code == other.code
     }
 
     pub(super) fn autoscale_bounds(&self) -> Option<(u32, u32)> {
@@ -121,6 +130,8 @@ pub(super) struct Notes {
     mistakes: Vec<String>,
     /// Lists of names, keyed by the sentence that introduces each list in the report.
     names_by_introduction: BTreeMap<&'static str, BTreeSet<String>>,
+    /// The keys that are not modelled, each with the resources that have it.
+    owners_by_unread_key: BTreeMap<String, BTreeSet<String>>,
     pub(super) general: Vec<String>,
 }
 
@@ -133,6 +144,18 @@ impl Notes {
         let names = self.names_by_introduction.entry(introduction).or_default();
         names.insert(name.to_owned());
     }
+
+    pub(super) fn add_unread_key(&mut self, path: String, owner: &str) {
+        self.owners_by_unread_key.entry(path).or_default().insert(owner.to_owned());
+    }
+
+    fn unread_keys_note(&self) -> Option<String> {
+        let describe = |(path, owners): (&String, &BTreeSet<String>)| {
+            format!("`{path}` ({})", join_names(owners.iter().map(String::as_str)))
+        };
+        let keys: Vec<_> = self.owners_by_unread_key.iter().map(describe).collect();
+        (!keys.is_empty()).then(|| format!("These keys are not modelled: {}.", keys.join("; ")))
+    }
 }
 
 /// Everything that the manifests declare.
@@ -140,10 +163,11 @@ impl Notes {
 pub(crate) struct DeclaredSystem {
     pub(super) workloads: Vec<Workload>,
     pub(super) services: Vec<Service>,
-    /// Pairs of a workload and the index of a Service whose address appears in the workload's configuration.
-    pub(super) service_references: BTreeSet<(WorkloadId, usize)>,
-    /// The same pairs, with the purpose of each variable that holds the address.
-    pub(super) address_purposes: Vec<(WorkloadId, usize, Purpose)>,
+    pub(super) references: BTreeSet<Reference>,
+    /// The broker of each consumer.
+    pub(super) subscriptions: BTreeMap<WorkloadId, WorkloadId>,
+    /// The workloads whose role the manifests leave open.
+    pub(super) possible_roles: BTreeMap<WorkloadId, PossibleRole>,
     /// Pairs of a workload and an in-cluster host name that it refers to, but that matches no Service.
     pub(super) unresolved_hosts: BTreeSet<(WorkloadId, String)>,
     pub(super) ensembles: Vec<Ensemble>,
@@ -245,7 +269,8 @@ impl DeclaredSystem {
     }
 
     /// Adds the workloads, addresses and findings to a report. Mistakes come first.
-    pub(crate) fn add_to_report(self, report: &mut FitReport) {
+    pub(crate) fn add_to_report(mut self, report: &mut FitReport) {
+        self.report_unread();
         for (id, workload) in self.workloads.iter().enumerate() {
             let cpu = |field: &str| workload.settings.get("cpu")?[field].as_f64();
             let summary = WorkloadRead {
@@ -262,9 +287,10 @@ impl DeclaredSystem {
             (report.selectors).insert(self.service_label(id), workload_labels.collect());
         }
         let edge = |from: WorkloadId, to: &str| format!("{} -> {to}", self.workload_label(from));
-        let edges = self.service_references.iter();
+        let addresses = self.references.iter().filter(|reference| reference.is_address);
+        let edges: BTreeSet<_> = addresses.map(|it| (it.from, it.service)).collect();
         report.addresses =
-            (edges.map(|(from, to)| edge(*from, &self.service_label(*to)))).collect();
+            (edges.iter().map(|(from, to)| edge(*from, &self.service_label(*to)))).collect();
         let unresolved = self.unresolved_hosts.iter();
         report.unknown_addresses = unresolved.map(|(from, to)| edge(*from, to)).collect();
         if report.traces == 0 {
@@ -276,7 +302,7 @@ impl DeclaredSystem {
             let names = join_names(names.iter().map(String::as_str));
             format!("{introduction}: {names}.")
         });
-        report.notes.extend(lists.chain(self.notes.general));
+        report.notes.extend(lists.chain(self.notes.unread_keys_note()).chain(self.notes.general));
         report.notes.splice(0..0, self.notes.mistakes);
     }
 }

@@ -350,7 +350,7 @@ services:
     .unwrap();
     assert_eq!(model.report.workloads["web"].cpu_limit, Some(0.5));
     assert_eq!(model.report.workloads["tool"].cpu_limit, Some(0.25));
-    for setting in ["`include`", "`profiles`", "`start_period`"] {
+    for setting in ["`include`", "`profiles`", "`healthcheck.start_period`"] {
         assert_note(&model, setting);
     }
 }
