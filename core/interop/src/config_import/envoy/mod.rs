@@ -122,7 +122,7 @@ impl Config {
             if is_policy_filter(type_url) {
                 fields.add_note("@type", "this filter is not modelled");
             } else {
-                unmodelled::report_recursively(&fields);
+                unmodelled::report(&fields, &[]);
             }
         } else if fields.has_any_key(route::FRAGMENT_KEYS) && !is_cluster_dump {
             let cluster_name = route::read_fragment(&mut fields, &mut self.routes);
@@ -153,7 +153,7 @@ impl Config {
         if fields.peek("kind").is_some_and(|kind| *kind != "EnvoyFilter") {
             return;
         }
-        unmodelled::report_top_level(&fields);
+        unmodelled::report(&fields, CONTAINER_KEYS);
         for key in CONTAINER_KEYS {
             if (fields.peek(key)).is_some_and(|value| value.is_object() || value.is_array()) {
                 for child in fields.take_messages(key) {
@@ -185,14 +185,10 @@ impl Config {
             if rate_limit::is_rate_limit_filter(&filter) {
                 inherited.rate_limit = rate_limit::read_filter(filter);
             } else if !report_filter(&filter) {
-                unmodelled::report_recursively(&filter);
+                unmodelled::report(&filter, &[]);
             }
         }
-        unmodelled::report_top_level(&manager);
-        unmodelled::report_nested(
-            &manager,
-            &["common_http_protocol_options", "http2_protocol_options", "http3_protocol_options"],
-        );
+        unmodelled::report(&manager, &["route_config", "rds"]);
         if let Some(routes) = manager.take_message("route_config") {
             inherited.section_paths.push(manager.register_section());
             route::read_configuration(routes, &inherited, &mut self.routes);
