@@ -53,6 +53,7 @@ pub(super) fn read(
         {
             let elapsed = attribute(element, "t");
             match Notation::Unknown.parse_latency(&elapsed) {
+                _ if attribute(element, "s") == "false" => samples.record_failure(),
                 Some(value) => samples.add(line, value)?,
                 None => samples.record_skipped_row(line, || format!("t=\"{}\"", shorten(&elapsed))),
             }

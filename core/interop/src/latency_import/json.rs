@@ -8,6 +8,7 @@ use netsplit_formats::input::{InputError, ambiguous};
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Map, Value as Json};
 
+use super::failures::{self, Failures};
 use super::fit::{COORDINATED_OMISSION_WARNING, ExtractedLatencies, quoted_label};
 use super::fortio;
 use super::names::{DEFAULT_SUBJECT, TokenizedName, is_unit_field, percentile_groups};
@@ -66,7 +67,9 @@ pub(super) fn read(
     }
     let document = serde_json::from_str(input.whole_text("a JSON document")?);
     let document: Json = document.map_err(|error| format!("invalid JSON: {error}"))?;
-    if let Some((format, all_series)) = listed_percentiles(&document) {
+    let report_failures = Vec::from_iter(failures::in_json_report(&document));
+    if let Some((format, mut all_series)) = listed_percentiles(&document) {
+        failures::assign(&report_failures, &mut all_series);
         request.forbid_column(format)?;
         let mut extracted = extract_series(
             format,
@@ -79,6 +82,7 @@ pub(super) fn read(
     }
     let mut all_series = Vec::new();
     collect_series(&document, "", None, &mut all_series);
+    failures::assign(&report_failures, &mut all_series);
     match sole_array(&document).filter(|_| all_series.is_empty()) {
         Some((key, items)) => {
             // Treat each number in an array as a record with one field, named after the array.
@@ -182,6 +186,7 @@ fn collect_series(
                 let values = members.iter().map(|(index, quantile)| (*quantile, values[*index]));
                 let name = if name.is_empty() { DEFAULT_SERIES_NAME } else { &name };
                 let mut series = Series::new(name, values.collect(), unit).with_mean(mean);
+                series.failures = Failures::of_object(fields);
                 add_unparsed_percentiles(&mut series, fields, &names[members[0].0]);
                 all_series.push(series);
             }
@@ -369,6 +374,10 @@ impl<'a> RecordCollector<'a> {
             }
         };
         if series.is_some_and(|series| !self.filter.accepts(series)) {
+            return Ok(());
+        }
+        if failures::is_failed_record(record) {
+            self.samples.record_failure();
             return Ok(());
         }
         if let Some(value) = parse_latency(latency).filter(|_| record.is_object()) {

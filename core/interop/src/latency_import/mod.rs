@@ -24,6 +24,7 @@
 //! # Ok::<(), netsplit_formats::input::InputError>(())
 //! ```
 
+mod failures;
 mod fit;
 mod fortio;
 mod jmeter_xml;

@@ -4,6 +4,7 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 use netsplit_formats::input::InputError;
 
+use super::failures::{self, Failures};
 use super::fit::{ExtractedLatencies, quoted_label};
 use super::names::TokenizedName;
 use super::request::{ImportRequest, exactly_one, number_duplicates};
@@ -23,6 +24,8 @@ pub(super) struct Series {
     pub(super) unit: Option<Span>,
     /// The mean that the file states.
     pub(super) mean: Option<RawLatency>,
+    /// The failed requests that the percentiles include.
+    pub(super) failures: Failures,
     /// The title and text of each percentile that has no latency.
     unparsed_percentiles: Vec<(String, String)>,
 }
@@ -66,6 +69,7 @@ pub(super) fn extract_series(
         &series.percentiles,
         request.resolve_unit(series.unit),
     );
+    failures::check(series, all_series, &mut extracted)?;
     extracted.stated_mean =
         series.mean.map(|mean| mean.span_with_default_unit(request.resolve_unit(series.unit).span));
     for (title, text) in &series.unparsed_percentiles {

@@ -6,6 +6,7 @@ use netsplit_base::params::{counted, shorten};
 use netsplit_base::time::Span;
 use netsplit_formats::input::{InputError, ambiguous};
 
+use super::failures::OutcomeField;
 use super::fit::{ExtractedLatencies, quoted_label};
 use super::names::TokenizedName;
 use super::request::{ImportRequest, ambiguous_unit_error, exactly_one, not_found_error};
@@ -98,6 +99,8 @@ struct MetricFamily {
     summaries: BTreeMap<String, ValuesByBound>,
     /// Whether a series appears more than once, as happens when the input holds several scrapes.
     has_duplicate_series: bool,
+    /// Whether series of failed requests were left out.
+    has_failures: bool,
 }
 
 /// The series that match `--series`: `name`, `name{label="value"}` or `label=value`.
@@ -153,6 +156,9 @@ pub(super) fn read(
     }
     if family.has_duplicate_series {
         amount += " (the last of several scrapes)";
+    }
+    if family.has_failures {
+        amount += ", the series of failed requests left out";
     }
     let mut extracted =
         ExtractedLatencies::of_percentiles(format, &values, request.resolve_unit(metric_unit));
@@ -213,6 +219,15 @@ impl<'a> Scrape<'a> {
             return Ok(());
         }
         let family = self.families.entry(name.to_owned()).or_default();
+        let selects_outcome =
+            self.selected_labels.keys().any(|key| OutcomeField::named(key).is_some());
+        let is_failure = |(key, value): (&&str, &&str)| {
+            OutcomeField::named(key).is_some_and(|field| field.is_failure(value))
+        };
+        if !selects_outcome && sample.labels.iter().any(is_failure) {
+            family.has_failures = true;
+            return Ok(());
+        }
         let by_labels = match kind {
             MetricKind::Histogram => &mut family.histograms,
             MetricKind::Summary => &mut family.summaries,
@@ -250,7 +265,7 @@ impl<'a> Scrape<'a> {
                 Some(selector) => {
                     not_found_error("series", selector, self.suggested_series.clone())
                 }
-                None => "the input has no Prometheus histogram or summary with any observations"
+                None => "the input has no Prometheus histogram or summary with any observations of successful requests"
                     .to_owned()
                     .into(),
             });

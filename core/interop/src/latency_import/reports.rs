@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::failures::{self, Failures};
 use super::fit::{COORDINATED_OMISSION_WARNING, ExtractedLatencies};
 use super::fortio;
 use super::names::TokenizedName;
@@ -139,7 +140,9 @@ impl Tool {
     ) -> Result<ExtractedLatencies, InputError> {
         request.forbid_column(self.format)?;
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-        let mut all_series = (self.parse)(&lines.collect::<Vec<_>>());
+        let lines: Vec<_> = lines.collect();
+        let mut all_series = (self.parse)(&lines);
+        failures::assign(&failures::in_text_report(&lines), &mut all_series);
         all_series.retain(Series::has_percentiles);
         if all_series.is_empty() && self.format == WRK_FORMAT {
             let problem = "the wrk report has no latency distribution; run wrk with --latency";
@@ -305,9 +308,11 @@ fn parse_locust(lines: &[&str]) -> Vec<Series> {
             columns = header;
         } else if let Some((left, right)) = line.split_once('|') {
             let left: Vec<_> = left.split_whitespace().collect();
-            if let ([name @ .., _, _], [mean, min, max, ..]) = (&left[..], &split_words(right)[..])
+            if let ([name @ .., total, failed], [mean, min, max, ..]) =
+                (&left[..], &split_words(right)[..])
             {
-                statistics.insert(name.join(" "), [mean, min, max].map(|word| parse_value(word)));
+                let times = [mean, min, max].map(|word| parse_value(word));
+                statistics.insert(name.join(" "), (times, Failures::of_counts(failed, total)));
             }
         } else {
             let cells: Vec<_> = line.split_whitespace().collect();
@@ -317,13 +322,15 @@ fn parse_locust(lines: &[&str]) -> Vec<Series> {
                 continue;
             };
             let name = name.join(" ");
-            let [mean, min, max] = statistics.remove(&name).unwrap_or_default();
+            let ([mean, min, max], failures) = statistics.remove(&name).unwrap_or_default();
             let extremes = [(0.0, min), (1.0, max)].into_iter();
             let values = (columns.iter().zip(numbers))
                 .filter_map(|(quantile, value)| Some(((*quantile)?, value)))
                 .chain(extremes.filter_map(|(quantile, value)| Some((quantile, value?))));
-            all_series
-                .push(Series::new(&name, values.collect(), Some(MILLISECOND)).with_mean(mean));
+            let mut series =
+                Series::new(&name, values.collect(), Some(MILLISECOND)).with_mean(mean);
+            series.failures = failures;
+            all_series.push(series);
         }
     }
     all_series

@@ -29,6 +29,7 @@ pub(super) struct SampleCollector {
     histogram: Histogram<u64>,
     range: (Span, Span),
     skipped_rows: u64,
+    failed_rows: u64,
     /// Line and description of the first row that was skipped.
     first_skipped: Option<(u64, String)>,
 }
@@ -43,6 +44,7 @@ impl SampleCollector {
             histogram,
             range: (HOUR, Span::ZERO),
             skipped_rows: 0,
+            failed_rows: 0,
             first_skipped: None,
         })
     }
@@ -61,6 +63,11 @@ impl SampleCollector {
         Ok(())
     }
 
+    /// Counts a failed request, whose latency is no service time.
+    pub(super) fn record_failure(&mut self) {
+        self.failed_rows += 1;
+    }
+
     /// Counts a row without a latency.
     pub(super) fn record_skipped_row(&mut self, line: u64, describe_row: impl FnOnce() -> String) {
         self.skipped_rows += 1;
@@ -73,6 +80,15 @@ impl SampleCollector {
         let first_skip = self.first_skipped.take();
         let skip_hint = first_skip.map(|(line, found)| format!(" (first on line {line}: {found})"));
         let skip_hint = skip_hint.unwrap_or_default();
+        let failures = counted(self.failed_rows, "failed request");
+        if used_rows < 2 && self.failed_rows > 0 {
+            return Err(format!(
+                "expected at least two successful requests, found {used_rows} and {failures}; repeat the test at a load that the service can handle"
+            )
+            .into());
+        }
+        let failure_hint =
+            if self.failed_rows > 0 { format!(", {failures} left out") } else { String::new() };
         if used_rows < 2 || skipped_rows > used_rows {
             return Err(format!(
                 "too few rows contain a latency: found {} with a latency and {skipped_rows} without{skip_hint}; at least two rows, and at least half of all rows, need one",
@@ -91,7 +107,7 @@ impl SampleCollector {
             format: format.to_owned(),
             selection: Vec::new(),
             count_summary: format!(
-                "{} used, {skipped_rows} skipped{skip_hint}",
+                "{} used, {skipped_rows} skipped{skip_hint}{failure_hint}",
                 counted(used_rows, "row")
             ),
             unit: self.has_plain.then_some(self.unit),

@@ -10,6 +10,7 @@ mod tools;
 use netsplit_base::params::shorten;
 use netsplit_formats::input::ambiguous;
 
+use super::failures::OutcomeField;
 use super::fit::{ExtractedLatencies, quoted_label};
 use super::request::{ImportRequest, find_by_name_or_number, not_found_error};
 use super::samples::{SampleCollector, SeriesFilter};
@@ -173,6 +174,20 @@ fn generic_column(layout: &Layout, request: &ImportRequest<'_>) -> Result<usize,
     Ok(column)
 }
 
+/// The column that says whether a request failed; `None` if the table has none, or if the user has selected rows by their outcome.
+fn outcome_column(
+    layout: &Layout,
+    schema: Option<&Schema>,
+    selected_columns: [Option<usize>; 2],
+) -> Option<(usize, OutcomeField)> {
+    let titles = layout.columns.iter().enumerate();
+    let named =
+        titles.filter_map(|(index, column)| Some((index, OutcomeField::named(&column.title)?)));
+    let columns: Vec<_> = named.chain(schema.and_then(|schema| schema.outcome_column)).collect();
+    let is_selected = columns.iter().any(|(index, _)| selected_columns.contains(&Some(*index)));
+    columns.into_iter().min_by_key(|(_, field)| *field).filter(|_| !is_selected)
+}
+
 /// Reads a column of raw latency samples.
 fn read_samples(
     layout: &Layout,
@@ -194,6 +209,7 @@ fn read_samples(
     }
     let mut samples = SampleCollector::new(request.resolve_unit(stated_unit))?;
     let mut filter = SeriesFilter::new(series);
+    let outcome = outcome_column(layout, schema, [Some(column), series_column]);
     for_each_data_row(layout, input, |line, cells| {
         let cell = |index: usize| cells.get(index).copied().unwrap_or_default();
         let is_short = column > 0 && layout.is_row_too_short(cells);
@@ -210,7 +226,11 @@ fn read_samples(
         {
             samples.record_skipped_row(line, || format!("a summary row, \"{}\"", cell(0)));
         } else if series_column.is_none_or(|index| filter.accepts(cell(index))) {
-            if let Some(value) = layout.parse_latency_cell(notation, (line, cells), column)? {
+            if outcome.is_some_and(|(index, field)| field.is_failure(cell(index))) {
+                samples.record_failure();
+            } else if let Some(value) =
+                layout.parse_latency_cell(notation, (line, cells), column)?
+            {
                 first_short_line = first_short_line.or(is_short.then_some(line));
                 samples.add(line, value)?;
             } else {

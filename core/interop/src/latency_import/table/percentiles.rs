@@ -10,6 +10,7 @@ use super::columns::{choose_among, selectable_titles};
 use super::labels::{are_percentiles, may_hold_labels, parse_number};
 use super::layout::Layout;
 use super::{for_each_data_row, infer_notation, series_column};
+use crate::latency_import::failures::Failures;
 use crate::latency_import::fit::{ExtractedLatencies, quoted_label};
 use crate::latency_import::names::{
     DEFAULT_SUBJECT, PercentileColumn, TokenizedName, percentile_groups,
@@ -84,6 +85,9 @@ pub(super) fn read_columns(
         add_row_percentiles(&mut series, layout, members, notation, (line, cells))?;
         series.mean = mean_column
             .and_then(|index| layout.parse_latency_cell(notation, (line, cells), index).ok()?);
+        let titles = layout.columns.iter().map(|column| column.title.as_str());
+        series.failures =
+            Failures::of_fields(&titles.zip(cells.iter().copied()).collect::<Vec<_>>());
         check_width(layout, line, cells, !series.percentiles.is_empty())?;
         if series.percentiles.is_empty() {
             check_repeated_header(members, line, cells)?;

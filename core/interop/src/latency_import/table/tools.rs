@@ -3,6 +3,7 @@
 use netsplit_base::time::Span;
 
 use super::layout::Layout;
+use crate::latency_import::failures::OutcomeField;
 use crate::latency_import::reports::K6_REQUEST_METRICS;
 use crate::latency_import::values::{MILLISECOND, NANOSECOND, SECOND};
 
@@ -15,6 +16,8 @@ pub(super) struct Schema {
     pub(super) series_column: Option<usize>,
     /// The default series. `None` reads all series.
     pub(super) default_series: Option<&'static str>,
+    /// The column that says whether a request failed, in a table without a header.
+    pub(super) outcome_column: Option<(usize, OutcomeField)>,
 }
 
 fn schema(
@@ -23,7 +26,14 @@ fn schema(
     unit: Span,
     series_column: Option<usize>,
 ) -> Schema {
-    Schema { format, latency_column, unit, series_column, default_series: None }
+    Schema {
+        format,
+        latency_column,
+        unit,
+        series_column,
+        default_series: None,
+        outcome_column: None,
+    }
 }
 
 /// The schema of the tool that wrote a table.
@@ -60,13 +70,12 @@ fn detect_headerless_schema(layout: &Layout) -> Option<Schema> {
     };
     // Headerless vegeta and JMeter rows start with a Unix timestamp: in nanoseconds for vegeta, in milliseconds for JMeter.
     if has_digits(0, 19) && first_row.len() >= 6 {
-        return Some(schema(
-            "vegeta CSV results",
-            2,
-            NANOSECOND,
-            (first_row.len() > 10).then_some(10),
-        ));
+        let vegeta =
+            schema("vegeta CSV results", 2, NANOSECOND, (first_row.len() > 10).then_some(10));
+        return Some(Schema { outcome_column: Some((1, OutcomeField::HttpStatus)), ..vegeta });
     }
     let has_success = first_row.get(7).is_some_and(|cell| cell == "true" || cell == "false");
-    (has_digits(0, 13) && has_success).then(|| schema("JMeter results", 1, MILLISECOND, Some(2)))
+    let jmeter = schema("JMeter results", 1, MILLISECOND, Some(2));
+    (has_digits(0, 13) && has_success)
+        .then_some(Schema { outcome_column: Some((7, OutcomeField::Success)), ..jmeter })
 }
