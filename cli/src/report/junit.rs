@@ -1,5 +1,7 @@
 //! `JUnit` XML, which CI servers show as test results. The XML contains a failure or an error if and only if `run` exits with 1.
 
+use std::time::Duration;
+
 use netsplit_base::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 
@@ -24,7 +26,7 @@ pub(crate) fn junit_xml(report: &Report) -> String {
         slo_suite.set_system_out(notices.join("\n"));
     }
     let mut junit_report = quick_junit::Report::new("netsplit");
-    junit_report.add_test_suites([
+    junit_report.set_time(Duration::ZERO).add_test_suites([
         slo_suite,
         test_suite(format!("{}: verdicts", report.title), verdict_cases),
     ]);
@@ -34,9 +36,14 @@ pub(crate) fn junit_xml(report: &Report) -> String {
     xml.replace(['\u{fffe}', '\u{ffff}'], "")
 }
 
+/// Reporters need `time` and `classname`. All checks share one run, and the report must be reproducible, so every time is zero.
 fn test_suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite {
-    let mut suite = TestSuite::new(name);
-    suite.add_test_cases(cases);
+    let mut suite = TestSuite::new(name.as_str());
+    suite.set_time(Duration::ZERO);
+    for mut case in cases {
+        case.set_classname(name.as_str()).set_time(Duration::ZERO);
+        suite.add_test_case(case);
+    }
     suite
 }
 

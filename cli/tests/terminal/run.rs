@@ -222,6 +222,10 @@ fn run_writes_junit_and_markdown_reports() {
     let xml = read(&junit);
     let text = read(&markdown);
     assert!(xml.contains(r#"<testsuite name="Shop | &lt;b&gt;: objectives" tests="2""#), "{xml}");
+    for line in xml.lines().filter(|line| line.trim_start().starts_with("<test")) {
+        assert!(line.contains(" time=\"0"), "{line}");
+        assert_eq!(line.contains("<testcase"), line.contains(" classname=\"Shop"), "{line}");
+    }
     assert!(xml.contains("failures=\"1\"") && xml.contains("p99 latency is"), "{xml}");
     assert!(text.starts_with("## Shop \\| \\<b>\n"), "{text}");
     assert!(text.contains("| **failed** | p99 \\<= 1us |"), "{text}");
