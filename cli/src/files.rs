@@ -52,11 +52,12 @@ pub(crate) fn check_outputs(
 ///
 /// # Errors
 /// If the output cannot be written.
-pub(crate) fn write(file: &Path, text: &str) -> Result<(), Issues> {
+pub(crate) fn write(file: &Path, contents: &(impl AsRef<[u8]> + ?Sized)) -> Result<(), Issues> {
+    let bytes = contents.as_ref();
     let result = resolve_destination(file).and_then(|destination| match destination {
-        Destination::Standard(stream) => stream.as_file().write_all(text.as_bytes()),
-        Destination::Stream => File::options().append(true).open(file)?.write_all(text.as_bytes()),
-        Destination::File(path) => replace_file(&path, text),
+        Destination::Standard(stream) => stream.as_file().write_all(bytes),
+        Destination::Stream => File::options().append(true).open(file)?.write_all(bytes),
+        Destination::File(path) => replace_file(&path, bytes),
     });
     result.map_err(|cause| file_error(file, format!("cannot write this file: {cause}")))
 }
@@ -104,13 +105,13 @@ fn file_identity(file: &Path) -> Option<Handle> {
     file.is_file().then(|| Handle::from_path(file).ok())?
 }
 
-fn replace_file(path: &Path, text: &str) -> io::Result<()> {
+fn replace_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
     // Open the file for writing first, to reject a read-only file that a rename would replace.
     let old_metadata = match File::options().write(true).open(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => None,
         opened => Some(opened?.metadata()?),
     };
-    match write_and_rename(path, text, old_metadata.as_ref()) {
+    match write_and_rename(path, bytes, old_metadata.as_ref()) {
         // A file in a read-only folder, or mounted into a container, can only be written in place.
         Err(error)
             if old_metadata.is_some()
@@ -126,13 +127,13 @@ fn replace_file(path: &Path, text: &str) -> io::Result<()> {
                 path.display(),
                 error.kind()
             ));
-            fs::write(path, text)
+            fs::write(path, bytes)
         }
         result => result,
     }
 }
 
-fn write_and_rename(path: &Path, text: &str, old_metadata: Option<&Metadata>) -> io::Result<()> {
+fn write_and_rename(path: &Path, bytes: &[u8], old_metadata: Option<&Metadata>) -> io::Result<()> {
     let folder = path.parent().ok_or(ErrorKind::NotFound)?;
     // `create_new` gives the usual permissions of a new file, whereas `tempfile` restricts them by default.
     let temp_file = tempfile::Builder::new()
@@ -149,7 +150,7 @@ fn write_and_rename(path: &Path, text: &str, old_metadata: Option<&Metadata>) ->
         }
         file.set_permissions(metadata.permissions())?;
     }
-    file.write_all(text.as_bytes())?;
+    file.write_all(bytes)?;
     file.sync_all()?;
     temp_file.persist(path)?;
     Ok(())

@@ -41,6 +41,8 @@ pub mod latency_breakdown;
 pub mod layout;
 pub mod number;
 pub mod operations;
+#[cfg(feature = "png")]
+pub mod png;
 pub mod scene;
 pub mod space_time;
 pub mod sparkline;

@@ -2,11 +2,9 @@
 
 use std::path::Path;
 
-use netsplit_picture::svg;
 use netsplit_picture::svg::escape_html;
 use netsplit_picture::theme::Theme;
-use resvg::tiny_skia::{Pixmap, Transform};
-use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree, fontdb};
+use netsplit_picture::{png, svg};
 
 use crate::lab::{Lab, WIDE_SIZE};
 use crate::preview::{HEIGHT, WIDTH};
@@ -16,44 +14,10 @@ use crate::write_file;
 pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
     let write_lab = |_, lab: &Lab| {
         let file = folder.join(format!("{}.png", lab.gallery_entry.id));
-        write_file(&file, Renderer::new().render_png(lab)?)
+        let image = png::from_svg(&preview_svg(lab));
+        write_file(&file, image.map_err(|cause| format!("{}: {cause}", file.display()))?)
     };
     crate::progress::run_step("Drawing the link previews", labs, write_lab).map(drop)
-}
-
-/// Renders previews with a bundled font, so that they do not depend on the fonts of the build machine.
-struct Renderer(FontdbResolver);
-
-impl Renderer {
-    fn new() -> Self {
-        Self(FontdbResolver::new(|| {
-            // The condensed faces are about as wide as the system fonts that the figures are laid out for.
-            let mut fonts = fontdb::Database::new();
-            fonts.load_font_data(dejavu::sans_condensed::regular().to_vec());
-            fonts.load_font_data(dejavu::sans_condensed::bold().to_vec());
-            let family = fonts.faces().find_map(|face| face.families.first().cloned());
-            if let Some((family, _)) = family {
-                // Every unknown family falls back to the serif family.
-                fonts.set_serif_family(family);
-            }
-            fonts
-        }))
-    }
-
-    /// A lab's title and figure as a PNG.
-    fn render_png(&self, lab: &Lab) -> Result<Vec<u8>, String> {
-        let png_bytes = self.render(lab)?.encode_png();
-        png_bytes.map_err(|cause| format!("preview of {}: {cause}", lab.gallery_entry.id))
-    }
-
-    fn render(&self, lab: &Lab) -> Result<Pixmap, String> {
-        let resolvers = Resolvers { font: &self.0, ..Resolvers::default() };
-        let tree = Tree::from_str(&preview_svg(lab), &Options::default(), &resolvers)
-            .map_err(|cause| format!("preview of {}: {cause}", lab.gallery_entry.id))?;
-        let mut pixels = Pixmap::new(WIDTH, HEIGHT).ok_or("cannot allocate the preview image")?;
-        resvg::render(&tree, Transform::default(), &mut pixels.as_mut());
-        Ok(pixels)
-    }
 }
 
 /// The preview as SVG. The figure's style sheet also colours the background.
@@ -79,7 +43,7 @@ mod tests {
     #[test]
     fn the_title_and_the_figure_are_rendered() {
         let lab = Lab::of(&presets::first()).unwrap();
-        let image = Renderer::new().render(&lab).unwrap();
+        let image = png::rasterize(&preview_svg(&lab)).unwrap();
         let dark_pixels = |top: usize, bottom: usize| {
             let rows = &image.pixels()[top * 1200..bottom * 1200];
             rows.iter().filter(|pixel| pixel.blue() < 100).count()

@@ -10,7 +10,8 @@ use super::Selection;
 /// Draws a run.
 #[derive(Args)]
 #[command(after_help = "\
-The SVG needs no script, font or other file. A link's figure, chart, step, times and theme apply unless a flag overrides them.
+It writes an SVG that needs no script, font or other file, or a PNG if --output ends in .png.
+A link's figure, chart, step, times and theme apply unless a flag overrides them.
 
 For Markdown files, it writes a poster of each block into the runtime folder that --output names. A page shows the poster while the
 engine loads, and in print.
@@ -18,7 +19,7 @@ engine loads, and in print.
 Examples:
   netsplit render mine.json > design.svg
   netsplit render mine.json --stage --embed-source -o result.svg
-  netsplit render start --figure diagram --at 15s -o crash.svg
+  netsplit render start --figure diagram --at 15s -o crash.png
   netsplit render start --set attempts=2 --chart latency -o latency.svg
   netsplit render raft-election --animate --from 4s --to 6s -o election.svg
   netsplit render docs/*.md -o docs/netsplit
@@ -40,7 +41,7 @@ pub(crate) struct Render {
     /// Draws the whole screen: the title, the numbers, the outcome, the figure and the sliders' values, and both sides of a link's comparison.
     #[arg(long)]
     pub(crate) stage: bool,
-    /// Puts the run's link, and so the whole design, in the SVG. The page and every command can then open that file.
+    /// Puts the run's link, and so the whole design, in the picture. The page and every command can then open that file.
     #[arg(long)]
     pub(crate) embed_source: bool,
     /// The simulated time to draw, such as 12s; for an animation, its still frame. Defaults to the time that the page opens at.
@@ -64,7 +65,7 @@ pub(crate) struct Render {
     /// The height in pixels. Defaults to 380, or to what a larger architecture needs.
     #[arg(long, value_name = "N", value_parser = pixels::<250>, allow_negative_numbers = true)]
     pub(crate) height: Option<f64>,
-    /// Writes to a file instead of standard output. For Markdown files: the runtime folder.
+    /// Writes to an .svg or .png file instead of standard output. For Markdown files: the runtime folder.
     #[arg(long, short, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
 }

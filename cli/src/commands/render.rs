@@ -1,11 +1,13 @@
-//! `render`: draws the diagram, a figure, a chart or the whole screen as SVG.
+//! `render`: draws the diagram, a figure, a chart or the whole screen as SVG or PNG.
 
 mod posters;
+
+use std::path::Path;
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Span;
-use netsplit_formats::picture_link::svg_with_link;
+use netsplit_formats::picture_link::{png_with_link, svg_with_link};
 use netsplit_labs::link::step::linked_step;
 use netsplit_labs::link::{DEFAULT_SEED, Link};
 use netsplit_labs::view::{Pictures, View};
@@ -13,8 +15,8 @@ use netsplit_picture::export::{FOOTER_HEIGHT, Renderer, scale_to_fit, with_times
 use netsplit_picture::linked::{LinkedScreen, Side};
 use netsplit_picture::stage::Stage;
 use netsplit_picture::stage::picture::Framing;
-use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
+use netsplit_picture::{png, svg};
 use netsplit_replay::replay::narration;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::{DIAGRAM, Scenario};
@@ -52,6 +54,7 @@ pub(super) fn render(args: &Render) -> Result<CheckOutcome, Issues> {
     }
     let file = args.output.as_deref().filter(|path| path.as_os_str() != "-");
     files::check_outputs(&args.selection.source, &[("--output", file)])?;
+    let png_file = file.map(|file| png_output(args, file)).transpose()?.flatten();
     let link = args.selection.load()?;
     let times = resolve_times(args, &link)?;
     let shown = shown_link(args, &link, &times);
@@ -69,12 +72,35 @@ pub(super) fn render(args: &Render) -> Result<CheckOutcome, Issues> {
         ));
         return Ok(CheckOutcome::Undecided);
     };
+    if let Some(file) = png_file {
+        let image = png::from_svg(&text).map_err(Issue::whole)?;
+        files::write(
+            file,
+            &address.map(|address| png_with_link(&image, &address)).unwrap_or(image),
+        )?;
+        return Ok(CheckOutcome::Yes);
+    }
     let text = address.map(|address| svg_with_link(&text, &address)).unwrap_or(text);
     match file {
         Some(file) => files::write(file, &text)?,
         None => _ = output::print(&text)?,
     }
     Ok(CheckOutcome::Yes)
+}
+
+/// The output file if its extension asks for a PNG, or `None` for an SVG.
+fn png_output<'a>(args: &Render, file: &'a Path) -> Result<Option<&'a Path>, Issue> {
+    let extension = file.extension().map(|text| text.to_string_lossy().to_ascii_lowercase());
+    let problem = match extension.as_deref() {
+        None | Some("svg") => return Ok(None),
+        Some("png") if args.animate => "--animate: expected an .svg file",
+        Some("png") if args.theme.as_deref() == Some("auto") => {
+            "--theme auto: expected an .svg file"
+        }
+        Some("png") => return Ok(Some(file)),
+        Some(_) => "--output: expected an .svg or .png file",
+    };
+    Err(Issue::whole(format!("{problem}, found {}", file.display())))
 }
 
 /// The link of the screen that the flags select.

@@ -8,7 +8,7 @@ use crate::harness::{
     netsplit, run_with_stdin, scenario_with_value, small_scenario, write_temp_file,
 };
 
-/// Only a browser draws a PNG, so these tests put the link in an existing one.
+/// Drawing a PNG is slow, so these tests put the link in an existing one.
 const PNG: &[u8] = include_bytes!("../../../docs/images/share.png");
 
 fn output_of(arguments: &[&str], input: &[u8]) -> String {

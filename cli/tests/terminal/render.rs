@@ -1,4 +1,4 @@
-//! `render`: still and animated SVG.
+//! `render`: still and animated SVG, and PNG.
 
 use serde_json::json;
 
@@ -90,4 +90,22 @@ fn a_file_is_written_only_on_success() {
 fn a_step_draws_its_witness_unless_the_link_has_a_time() {
     assert!(render(&["?lab=caching&step=2"]).contains("Acknowledged write lost"));
     assert!(render(&["?lab=caching&step=2&t=11s"]).contains("All requests succeed"));
+}
+
+#[test]
+fn the_extension_of_the_output_decides_its_format() {
+    let scenario_path = write_temp_file("render-png.json", small_scenario().to_string().as_bytes());
+    let png_path = write_temp_file("render-png.PNG", b"");
+    render(&[&scenario_path, "--width=500", "--embed-source", "-o", &png_path]);
+    let image = std::fs::read(&png_path).unwrap();
+    assert!(image.starts_with(b"\x89PNG") && image[16..20] == 500_u32.to_be_bytes());
+    assert_eq!(netsplit(&["run", &png_path]).exit_code, 0);
+    for (arguments, message) in [
+        (&["--animate", "-o", &png_path][..], "--animate: expected an .svg file"),
+        (&["--theme=auto", "-o", &png_path], "--theme auto: expected an .svg file"),
+        (&["-o", &png_path.replace(".PNG", ".pdf")], "expected an .svg or .png file"),
+    ] {
+        let output = netsplit(&[&["render", &scenario_path], arguments].concat());
+        assert!(output.exit_code == 2 && output.stderr.contains(message), "{}", output.stderr);
+    }
 }
