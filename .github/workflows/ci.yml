@@ -23,7 +23,7 @@ env:
 
 jobs:
   check:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
     steps:
       - uses: actions/checkout@v7
@@ -46,7 +46,7 @@ jobs:
           restore-keys: ${{ runner.os }}-${{ env.RUST }}-
       # `--full` installs mdBook and Hugo from conda-forge.
       - if: github.event_name == 'schedule'
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
       - run: ${{ github.event_name == 'schedule' && 'cargo xtask test --full' || 'bash .ci/run' }}
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -58,7 +58,7 @@ jobs:
   # Each of these stages compiles the core again. The nightly run includes them.
   stage:
     if: github.event_name != 'schedule'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
@@ -81,7 +81,7 @@ jobs:
           path: dist
 
   rust-version:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -93,7 +93,7 @@ jobs:
 
   # A new advisory does not block deployment.
   audit:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -122,7 +122,7 @@ jobs:
   publish:
     if: github.ref == 'refs/heads/main'
     needs: [check, stage]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     concurrency: pages
     permissions:
       pages: write

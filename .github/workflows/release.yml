@@ -22,7 +22,7 @@ defaults:
 
 jobs:
   version:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
       - name: Check that the tag names the version
@@ -88,7 +88,7 @@ jobs:
 
   web:
     needs: version
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -119,7 +119,7 @@ jobs:
     needs: [native, web]
     # A platform that fails does not hold back the others. A rerun adds its file.
     if: ${{ !cancelled() && github.ref_type == 'tag' && needs.web.result == 'success' }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     permissions:
       contents: write
     steps:
