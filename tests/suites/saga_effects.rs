@@ -144,9 +144,9 @@ fn verdict(scenario: &Value, seed: u32) -> (CheckOutcome, String) {
 /// Adds each line that an inconclusive verdict advises, and checks that the scenario accepts it and that the doubt is gone.
 fn check_advice(scenario: &Value, says: &str, seed: u32) {
     let code: Vec<_> = says.split('`').skip(1).step_by(2).collect();
-    let [lookup, path, effect] = code[..] else { panic!("seed {seed}: {says}") };
+    let [lookup, path, ref others @ ..] = code[..] else { panic!("seed {seed}: {says}") };
     let node = path.strip_prefix("nodes.").expect("a node");
-    for line in [lookup, effect] {
+    for line in others.iter().chain([&lookup]) {
         let mut advised = scenario.clone();
         advised["nodes"][node]["effects"] = yaml::read(line).expect("YAML")[0]["effects"].clone();
         let (_, then) = verdict(&advised, seed);
@@ -161,6 +161,7 @@ fn the_advised_line_is_valid_whatever_the_handlers() {
         json!({ "any": work }),
         json!({ "write": work, "read": work }),
         json!({ "buy": work }),
+        json!({ "read": work }),
         json!({ "any": [{ "read": "limits" }] }),
     ] {
         let scenario = json!({

@@ -10,6 +10,8 @@ pub struct ServiceHandlers {
     pub node: u16,
     /// True for a third party.
     pub is_external: bool,
+    /// True if the service has the handler `any`. Without it, a call that matches no other handler runs none.
+    pub has_any_handler: bool,
     /// A handler that no call of the scenario can run, which may be a forgotten undo.
     pub uncalled: Option<String>,
     /// By request type: the handler of a write that names no endpoint.

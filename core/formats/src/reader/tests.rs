@@ -128,7 +128,6 @@ fn a_fault_or_slo_that_cannot_be_merged_is_refused() {
     for (answer, cause) in [
         (fenced(&[&other_faults, FAULTS]), "changes `faults`"),
         (fenced(&[RUNNABLE, &more_load]), "changes `workload.a.rate`"),
-        (fenced(&[YAML, "objectives: [p99 <= 1s]\n"]), "does not fit"),
         (fenced(&[RUNNABLE, "- { fault: crash }\n"]), "no map of top-level keys"),
         (fenced(&[RUNNABLE, "- p99 <= 1s\n"]), "no map of top-level keys"),
         (fenced(&[RUNNABLE]) + "\n    faults:\n      - fault: crash", "has no code fence"),

@@ -79,6 +79,7 @@ pub(crate) fn resolve(scenario: &Scenario, topics: &[String]) -> Vec<ServiceHand
         services.push(ServiceHandlers {
             node,
             is_external: service.external,
+            has_any_handler: service.handlers.contains_key("any"),
             uncalled: service.handlers.keys().find(|handler| !is_called(handler)).cloned(),
             defaults: ["write"].into_iter().chain(request_types).map(default_handler).collect(),
             effects: service.effects.clone().map(Vec::from_iter),

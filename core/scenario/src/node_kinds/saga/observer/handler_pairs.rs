@@ -33,6 +33,12 @@ impl<'a> Handler<'a> {
         Some(Self { node, name })
     }
 
+    /// False for a call that matches no handler of its service.
+    pub(super) fn exists(self, plan: &Plan) -> bool {
+        self.name != "any"
+            || service(plan, self.node).is_some_and(|service| service.has_any_handler)
+    }
+
     fn is_declared_effect(self, plan: &Plan) -> bool {
         let mut effects = declared_effects(plan, self.node).into_iter().flatten();
         effects.any(|(effect, _)| effect == self.name)

@@ -229,21 +229,22 @@ impl CalledStep<'_> {
         })
     }
 
-    /// The two lines, of which one settles a doubt about a service.
+    /// The lines of which one settles a doubt about a service. A call that runs no handler can only be a lookup.
     fn declaration_advice(&self, node: u16) -> String {
         let plan = self.facts.plan;
         let step = self.own_handlers();
-        let called = step.action.iter().filter(|handler| handler.node == node);
+        let called =
+            step.action.iter().filter(|handler| handler.node == node && handler.exists(plan));
         let effect = called
             .min_by_key(|it| (step.compensation.contains(it), !step.possible_effects.contains(it)));
         let shared = effect.filter(|handler| step.compensation.contains(handler));
         let undo =
             self.possible_undo(node).or(shared.map(|handler| handler.name)).unwrap_or(NO_UNDO);
-        let effect = effect.map_or("any", |handler| handler.name);
-        format!(
-            "For a lookup, add `effects: {{}}` to `nodes.{}`; otherwise add `effects: {{ {effect}: {undo} }}`.",
-            plan.shape.topology.nodes[usize::from(node)].name
-        )
+        let otherwise = effect.map_or_else(String::new, |effect| {
+            format!("; otherwise add `effects: {{ {}: {undo} }}`", effect.name)
+        });
+        let name = &plan.shape.topology.nodes[usize::from(node)].name;
+        format!("For a lookup, add `effects: {{}}` to `nodes.{name}`{otherwise}.")
     }
 }
 
