@@ -282,3 +282,24 @@ fn a_shared_fix_speaks_of_all_its_slos() {
     let report = run_with_stdin(&["run", "-"], design(&shop(""), &rest).as_bytes()).stdout;
     assert!(report.contains("and these SLOs pass on 3 of 3 seeds."), "{report}");
 }
+
+#[test]
+fn a_fix_that_adds_regions_leaves_the_nodes_without_a_zone_in_place() {
+    let text = "v: 1\nduration: 20s\nnodes:\n  users: { kind: client }\n  \
+        db: { kind: store, zones: [eu/a, eu/b, eu/c], replication: { mode: raft } }\n\
+        calls: { users->db: { timeout: 500ms, retry: { attempts: 3 } } }\n\
+        workload: { users: { loop: open, to: db, rate: 20/s } }\n\
+        faults: [{ fault: crash, target: \"region:eu\", at: 5s, duration: 10s }]\nslos: [availability >= 90%]";
+    let set = [r#"nodes.db.zones=["eu/a","third/a","fourth/a"]"#, "nodes.users.zone=eu/a"];
+    assert_eq!(answer(text)["fix"]["set"], json!(set));
+}
+
+#[test]
+fn a_backed_up_queue_gets_more_consumer_threads() {
+    let text = "v: 1\nduration: 20s\nnodes:\n  users: { kind: client }\n  \
+        api: { kind: service, handlers: { any: [{ publish: jobs, to: mq }] } }\n  \
+        mq: { kind: broker, topics: { jobs: { to: [worker], delivery: queue } } }\n  \
+        worker: { kind: service, threads: 10, handlers: { any: [{ work: 250ms }] } }\n\
+        workload: { users: { loop: open, to: api, rate: 50/s, mix: { reads: 0% } } }\nslos: [backlog <= 100]";
+    assert_eq!(answer(text)["fix"]["set"], json!(["nodes.worker.concurrency=20"]));
+}

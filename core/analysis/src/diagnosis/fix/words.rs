@@ -324,6 +324,14 @@ fn short_name(candidate: &Candidate) -> String {
     if all.len() <= MAX_NAME_LENGTH { all } else { format!("{} and more", names[0]) }
 }
 
+/// True if a document would mean something else without its value at `path`, as when another setting has changed that key's default.
+fn overrides_default(document: &Document, path: &str) -> bool {
+    let mut without = document.clone();
+    document.get(path).is_some()
+        && without.set(path, serde_json::Value::Null).is_ok()
+        && without.scenario().ok() != document.scenario().ok()
+}
+
 /// The settings in standard terms, without those that change nothing.
 fn set_arguments(
     candidate: &Candidate,
@@ -332,7 +340,10 @@ fn set_arguments(
     let old = original.scenario().ok()?.write();
     let new = fixed.scenario().ok()?.write();
     let mut settings = candidate.settings(original);
-    settings.retain(|(path, _)| value_at(&old, path) != value_at(&new, path));
+    settings.retain(|(path, _)| {
+        value_at(&old, path) != value_at(&new, path)
+            || original.get(path).is_none() && overrides_default(fixed, path)
+    });
     let arguments = settings.iter().map(|(path, value)| {
         let (_, value) = standard_entry(fixed.value(), path, value);
         (standard_path(path), if value.is_null() { "none".to_owned() } else { input_text(&value) })

@@ -1,7 +1,6 @@
 //! Cures that let a node survive a fault: more replicas, or other zones or regions.
 
 use netsplit_base::time::Span;
-use netsplit_scenario::assumptions::custom_document;
 use netsplit_scenario::node_kinds::DEFAULT_ZONE;
 use netsplit_scenario::scenario::names_zone;
 use netsplit_scenario::scenario::only_instance::{Instance, stops_only_instance};
@@ -201,13 +200,13 @@ fn implied_zones(node: &Node<'_>, new_zones: &[String]) -> Vec<(String, Value)> 
     let topology = &plan.shape.topology;
     let regions = distinct(topology.processes.iter().map(|process| region(&process.zone)));
     let adds_region = new_zones.iter().any(|zone| !regions.contains(&region(zone)));
-    let Some(document) = custom_document(plan).filter(|_| adds_region && regions.len() == 1) else {
+    if !adds_region || regions.len() > 1 {
         return Vec::new();
-    };
+    }
     let others = topology.nodes.iter().zip(&plan.shape.traits).filter(|(other, traits)| {
         other.name != node.name
             && !traits.is_in_process
-            && !names_zone(&document.value()["nodes"][&other.name])
+            && !names_zone(&node.system.document.value()["nodes"][&other.name])
     });
     let zones = others.map(|(other, _)| (other, &topology.processes[other.first as usize].zone));
     let moved = zones.filter(|(_, zone)| *zone != DEFAULT_ZONE);
