@@ -34,6 +34,15 @@ fn leading_number(text: &str) -> Option<f64> {
     text.trim_start().split(|c: char| !c.is_ascii_digit() && c != '.').next()?.parse().ok()
 }
 
+/// A count in a table. Counts are whole, so any separator before three digits groups thousands.
+fn parse_count(cell: &str) -> f64 {
+    let groups: Vec<_> = cell.split([',', '.', '\'', ' ', '\u{a0}', '\u{202f}']).collect();
+    let is_group = |group: &&str| group.len() == 3 && group.parse::<u16>().is_ok();
+    let text =
+        if groups[1..].iter().all(is_group) { groups.concat() } else { cell.replace(',', ".") };
+    text.parse().ok().or_else(|| leading_number(&text)).unwrap_or_default()
+}
+
 /// A field of a request that tells whether it failed. A tool's own verdict outranks the status.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum OutcomeField {
@@ -106,10 +115,9 @@ impl Failures {
         let [total, failed, percent] = COUNT_NAMES.map(|names| {
             fields.iter().find(|(name, _)| names.contains(&letters(name).as_str())).map(|it| it.1)
         });
-        let digits = |count: &str| count.replace([',', '\'', ' ', '\u{a0}'], "");
         match (percent.or(failed.filter(|text| text.ends_with('%'))), failed.zip(total)) {
             (Some(percent), _) => Self::of_counts(&percent.replace(',', "."), "100"),
-            (None, Some((failed, total))) => Self::of_counts(&digits(failed), &digits(total)),
+            (None, Some((failed, total))) => Self::new(parse_count(failed), parse_count(total)),
             (None, None) => Self::default(),
         }
     }
@@ -301,6 +309,13 @@ mod tests {
             );
             assert!(import(&with(1), None).expect(report).summary.contains("failed requests"));
             assert!(!import(&with(0), None).expect(report).summary.contains("failed"));
+        }
+    }
+
+    #[test]
+    fn a_count_may_have_separators_or_an_exponent() {
+        for cell in ["12000", "12,000", "12.000", "12 000", "1.2E+04", "12000.0"] {
+            assert_eq!(super::parse_count(cell), 12_000.0, "{cell}");
         }
     }
 
