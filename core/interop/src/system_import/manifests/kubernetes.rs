@@ -102,6 +102,11 @@ pub(super) fn add_resources(resources: &[Value], system: &mut DeclaredSystem) {
             && api_version.contains("istio.io")
         {
             system.istio_resources.push(resource.clone());
+        } else if kind(resource).is_empty() {
+            let name = resource_name(resource).name;
+            system.notes.add_mistake(&format!(
+                "the resource {name} lacks `kind` or `apiVersion`, so it is not imported"
+            ));
         } else if !has_kind(resource, PASSIVE_KINDS) {
             let name = printable(kind(resource));
             system.notes.add_to_list("Resources of these kinds are not modelled", &name);

@@ -232,6 +232,11 @@ fn classify_documents(
             resources.push(json!({ "kind": kind, "apiVersion": "v1" }));
         } else if !kind.is_empty() && document["apiVersion"].is_string() {
             resources.push(document);
+        } else if document["metadata"]["name"].is_string()
+            && (!kind.is_empty() || document["apiVersion"].is_string())
+        {
+            // Only its name is kept, to report the mistake.
+            resources.push(json!({ "metadata": { "name": document["metadata"]["name"] } }));
         } else {
             services.extend(compose::extract_services(&document));
         }

@@ -139,6 +139,7 @@ fn mistakes_are_reported_and_the_rest_is_imported() {
             "which does not exist",
         ),
         (SHOP_MANIFESTS.replace("{requests: {cpu: 10m}}", "{}"), "has no CPU request"),
+        (SHOP_MANIFESTS.replace("kind: VirtualService", ""), "resource web lacks `kind`"),
         (SHOP_MANIFESTS.replace("cpu: 0.2", "cpu: 0.05"), "nodes.web-v1.cpu is left out"),
         (format!("{SHOP_MANIFESTS}---\n{second_autoscaler}"), "share the target web-v1"),
         (format!("{SHOP_MANIFESTS}---{SHOP_MANIFESTS}"), "VirtualService web is defined twice"),
