@@ -1113,7 +1113,7 @@ export type ScenarioFields<Short> = {
       /** Alias of `base`. Default: `"100ms"`. */
       initial_backoff?: string | Shorthand<Short, 0>;
       /** Jitter: randomises delays so that callers that failed together do not retry together. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"none"`. */
-      jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
+      jitter?: "none" | "full" | "equal" | "decorrelated" | "additive" | "polly";
       /** Alias of `attempts`. Default: `1`. */
       max_attempts?: number;
       /** Maximum backoff delay between retries. Range: 100us to 3600s. It has no effect unless `attempts` is above 1. It has no effect without `backoff: exponential`. Default: `"10s"`. */
@@ -3997,6 +3997,8 @@ export type ScenarioFields<Short> = {
     assumed_slos?: string[];
     /** Whether the model reproduced the latency of its traces when it was imported. */
     fit?: "passed" | "failed" | null;
+    /** The nodes whose role the imported files leave open, each with the role that it may have. A pass is inconclusive if a fault hits such a node, or if an SLO is about backlogs or data. */
+    possible_roles?: Record<string, "job queue" | "consumer" | "publisher">;
     /** The highest recorded request rate of all clients together. Defaults to the sum of the workloads' rates. Range: 0.001/s to 1000000000/s. */
     rate?: string | Shorthand<Short, number> | null;
     /** The number of replicas that served the recorded load, keyed by node name, where it is known. */
@@ -4390,7 +4392,7 @@ export type CanonicalScenario = {
       factor?: number;
       host?: "other" | "any" | "same" | "untried";
       idempotent_only?: boolean;
-      jitter?: "none" | "full" | "equal" | "decorrelated" | "additive";
+      jitter?: "none" | "full" | "equal" | "decorrelated" | "additive" | "polly";
       on?: ("error" | "rejected" | "refused" | "timeout" | "not leader" | "deposed" | "unavailable" | "breaker open" | "bulkhead full" | "no connection" | "conflict" | "too many requests" | "bad request" | "unauthorized" | "forbidden" | "not found" | "bad gateway" | "service unavailable" | "gateway timeout")[];
       redispatch?: number | null;
       reselect?: number | null;
@@ -5656,6 +5658,7 @@ export type CanonicalScenario = {
     assumed_counts?: Record<string, number>;
     assumed_slos?: string[];
     fit?: "passed" | "failed" | null;
+    possible_roles?: Record<string, "job queue" | "consumer" | "publisher">;
     rate?: string | null;
     replicas?: Record<string, number>;
   } | null;
