@@ -85,24 +85,16 @@ mod tests {
 
     #[test]
     fn each_warning_is_beside_its_slo() {
-        let passed_slo = |want: &str| netsplit_base::summary::ObjectiveResult {
-            want: want.to_owned(),
-            holds: CheckOutcome::Yes,
-            says: String::new(),
-        };
-        let warning = Caveat {
-            slo: Some("p99 <= 10".to_owned()),
-            ..CaveatCode::SmallSample.with("Few requests".to_owned())
-        };
-        let summary = Summary {
-            objectives: vec![passed_slo("p99 <= 1"), passed_slo("p99 <= 10")],
-            caveats: vec![warning],
-            ..Summary::default()
-        };
+        let mut objectives = ["p99 <= 1s", "p99 <= 10s"].map(|want| {
+            netsplit_base::summary::ObjectiveResult::new(want, CheckOutcome::Yes, String::new())
+        });
+        let warning = objectives[1].doubt(CaveatCode::SmallSample.with("Few requests".to_owned()));
+        let summary =
+            Summary { objectives: objectives.into(), caveats: vec![warning], ..Summary::default() };
         let text = report("Shop", 1, &summary, "");
         let rows: Vec<_> = text.lines().filter(|line| line.contains("Few requests")).collect();
         assert!(
-            matches!(rows[..], [row] if row.contains("**warning**") && row.contains("10")),
+            matches!(rows[..], [row] if row.contains("(small-sample)") && row.contains("10")),
             "{text}"
         );
     }

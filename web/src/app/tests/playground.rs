@@ -88,8 +88,7 @@ fn steps_start_from_the_design_that_was_edited_in_the_workspace() {
 }
 
 fn run_with_slo(run: u32, want: &str) -> Action {
-    let objective =
-        ObjectiveResult { want: want.to_owned(), holds: CheckOutcome::Yes, says: String::new() };
+    let objective = ObjectiveResult::new(want, CheckOutcome::Yes, String::new());
     ran(run, Summary { objectives: vec![objective], ..Summary::default() }, 0.0)
 }
 
