@@ -3998,7 +3998,7 @@ export type ScenarioFields<Short> = {
     /** Whether the model reproduced the latency of its traces when it was imported. */
     fit?: "passed" | "failed" | null;
     /** The nodes whose role the imported files leave open, each with the role that it may have. A pass is inconclusive if a fault hits such a node, or if an SLO is about backlogs or data. */
-    possible_roles?: Record<string, "job queue" | "consumer" | "publisher">;
+    possible_roles?: Record<string, "job-queue" | "consumer" | "publisher">;
     /** The highest recorded request rate of all clients together. Defaults to the sum of the workloads' rates. Range: 0.001/s to 1000000000/s. */
     rate?: string | Shorthand<Short, number> | null;
     /** The number of replicas that served the recorded load, keyed by node name, where it is known. */
@@ -5658,7 +5658,7 @@ export type CanonicalScenario = {
     assumed_counts?: Record<string, number>;
     assumed_slos?: string[];
     fit?: "passed" | "failed" | null;
-    possible_roles?: Record<string, "job queue" | "consumer" | "publisher">;
+    possible_roles?: Record<string, "job-queue" | "consumer" | "publisher">;
     rate?: string | null;
     replicas?: Record<string, number>;
   } | null;

@@ -63,7 +63,9 @@ fn find_mismatch(case: &Value) -> Option<String> {
             let mut failures = labs::broken(&run);
             let optional_slos = case["scenario"]["objectives"].as_array();
             failures.retain(|(want, _)| {
-                optional_slos.into_iter().flatten().all(|slo| slo["want"] != *want)
+                // A case asserts a number, whatever that says about its design.
+                run.summary.warning(want).is_none()
+                    && optional_slos.into_iter().flatten().all(|slo| slo["want"] != *want)
             });
             for (key, holds) in
                 [("fails", CheckOutcome::No), ("inconclusive", CheckOutcome::Undecided)]

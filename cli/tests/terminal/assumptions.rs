@@ -148,15 +148,16 @@ fn assumed_slos_and_a_failed_fit_are_reported() {
     let mut model = small_scenario();
     model["provenance"] = json!({ "objectives": "assumed" });
     model["recorded"] = json!({ "fit": "failed" });
-    for command in [
-        "run",
-        "compare --with replicas=3 --seeds 2",
-        "optimize --over replicas=2 --seeds 1 --confirm 1",
+    for (command, exit_code) in [
+        ("run", 1),
+        ("compare --with replicas=3 --seeds 2", 3),
+        ("optimize --over replicas=2 --seeds 1 --confirm 1", 3),
     ] {
         let output = run_on_scenario(&model, command);
-        assert_output(&output, 0, "failed its fit");
-        assert_output(&output, 0, "assumed");
+        assert_output(&output, exit_code, "failed its fit");
+        assert_output(&output, exit_code, "assumed");
     }
+    model["recorded"] = json!({});
     let explicit_slo_run = run_on_scenario(&model, "run --set objectives.0.want=p99<=1s");
     assert!(
         explicit_slo_run.exit_code == 0 && !explicit_slo_run.stdout.contains("assumed"),
@@ -256,6 +257,8 @@ fn cpu_time_outside_spans_counts_against_capacity() {
     let mut model =
         short_model(&import_model("background", &one_core_limit(), &kubectl_top_output(400)));
     model["objectives"] = json!([{ "want": "p99 <= 400ms" }]);
+    // The made-up traces lack the contention that this CPU usage implies.
+    model["recorded"].as_object_mut().unwrap().remove("fit");
     assert_output(&run_on_scenario(&model, "run --set global.load=1.6"), 0, "passed");
     assert_output(&run_on_scenario(&model, "run --set global.load=4"), 1, "failed");
 }
@@ -396,12 +399,12 @@ fn a_declared_retry_of_a_traced_insert_may_write_twice() {
 }
 
 #[test]
-fn optimize_warns_of_a_design_that_is_fast_because_it_fails() {
+fn optimize_confirms_no_design_that_is_fast_because_it_fails() {
     let mut design = small_scenario();
     design["objectives"] = json!([{ "want": "p99 <= 1s" }]);
     let optimize_command = "optimize --over replicas=1,2 --seeds 1 --confirm 1";
-    assert!(!run_on_scenario(&design, optimize_command).stdout.contains("failing fast"));
+    assert_eq!(run_on_scenario(&design, optimize_command).exit_code, 0);
     let failing_run =
         run_on_scenario(&design, &format!("{optimize_command} --set global.errors=50%"));
-    assert_output(&failing_run, 0, "by failing fast");
+    assert_output(&failing_run, 3, "counted as too slow");
 }

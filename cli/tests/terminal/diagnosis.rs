@@ -44,7 +44,10 @@ fn a_failed_slo_gets_a_short_answer_whose_flags_fix_it() {
     for seed in ["1", "2", "3"] {
         let mut arguments = vec!["run", "--seed", seed];
         arguments.extend(flags.iter().map(String::as_str));
-        assert_eq!(netsplit_on(&text, &arguments).exit_code, 0, "{output}");
+        // The idle node keeps the SLO from passing.
+        assert!(netsplit_on(&text, &arguments).stdout.contains("[not-exercised]"));
+        let connected = design(&[CRASH]).replace("  idle: { kind: store }\n", "");
+        assert_eq!(netsplit_on(&connected, &arguments).exit_code, 0, "{output}");
     }
 }
 

@@ -100,10 +100,12 @@ fn a_crash_after_the_decision_is_sent_gets_a_time_that_blocks() {
     let faults = "slos: [nobody-in-doubt]\nnetwork: { links: { app->a: { latency: 50ms } } }\nfaults: [{ fault: crash, target: app, at: 5s }]";
     let output = report(&nodes, faults, &[]);
     assert!(
-        output.contains("passed  nobody-in-doubt")
+        output.contains("nobody-in-doubt  It fails on seed")
             && section(&output, "Routes").contains("cancelled"),
         "{output}"
     );
+    // Without the SLO on it, the check still needs a crash at the right time.
+    let output = report(&nodes, &faults.replace("nobody-in-doubt", "p50 <= 1s"), &[]);
     let time = output.split('`').find_map(|part| part.strip_prefix("at: ")).expect(&output);
     let output = report(&nodes, faults, &[&format!("faults.0.at={time}")]);
     assert!(
@@ -126,7 +128,7 @@ fn a_stall_in_a_closed_loop_has_no_cost_and_needs_no_longer_run() {
         run_with_stdin(&["run", "-", "--verbose", "--no-diagnosis"], yaml.as_bytes()).stdout;
     assert!(
         output.contains("cost is unknown")
-            && output.contains("seeds, because")
+            && output.contains("[coordinated-omission]")
             && !output.contains("raise `duration`"),
         "{output}"
     );

@@ -115,9 +115,13 @@ slos: [availability >= 90%]";
     let warning = |settings: &[&str]| caveats(design, settings, "not-exercised");
     assert_eq!(warning(&[]), "");
     assert_eq!(warning(&["faults.outage.enabled=false"]), "");
-    assert!(
-        warning(&["faults.outage.target=spare"]).starts_with("The fault “outage” hits only spare,")
-    );
+    assert_eq!(warning(&["faults.outage.target=spare"]), "");
+    let unused = warning(&[
+        "nodes.app.handlers.any=[{ call: spare }]",
+        "nodes.app.handlers.unsent=[{ call: main }]",
+        "requests.unsent={}",
+    ]);
+    assert!(unused.contains("main"), "{unused}");
     let unconnected = warning(&["nodes.app.handlers.any=[{ call: spare }]"]);
     assert!(unconnected.starts_with("No call leads from a client to main,"), "{unconnected}");
     assert!(!unconnected.contains("hits only"), "{unconnected}");

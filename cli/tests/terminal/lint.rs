@@ -129,7 +129,7 @@ fn notices_appear_in_run_output_and_json() {
     let late_fault = scenario_with("faults", json!([crash_fault("4s", "app")]));
     let run = run_with_stdin(&["run", "-", "--json"], late_fault.as_bytes()).json();
     let notice = run["notices"][0].as_str().expect("a sentence");
-    assert!(notice.starts_with("faults.0: the fault starts at 4s"), "{notice}");
+    assert!(notice.contains("was not tested: the fault starts at 4s"), "{notice}");
     let json = run_with_stdin(&["lint", "-", "--json"], late_fault.as_bytes());
     assert_eq!((json.exit_code, json.json()[0]["path"].as_str()), (1, Some("faults.0")));
     let clean_output =
@@ -175,7 +175,7 @@ fn a_duplicate_key_is_refused() {
 fn a_failed_slo_comes_first_with_its_cause_and_fix() {
     let output = netsplit(&["lint", "start", "--seeds", "2"]);
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
-    assert!(output.stdout.contains("), but does not pass 1 check."), "{}", output.stdout);
+    assert!(output.stdout.contains("), but does not pass 2 checks."), "{}", output.stdout);
     for part in [
         "slos.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
         "Trigger: App 2 is down",

@@ -16,7 +16,7 @@ fn answer(dep: &str, call: &str, rest: &str) -> Value {
     run_with_stdin(&["run", "-", "--json"], design.as_bytes()).json()["diagnosis"][0].take()
 }
 
-const HANGS: &str = "threads: 400, handlers: { any: [{ wait: 'mix(90%: 30ms, 10%: 20s)' }] }";
+const HANGS: &str = "threads: 400, handlers: { any: [{ wait: 'mix(90%: 30ms, 10%: 3s)' }] }";
 const FAST: &str = "handlers: { any: [{ work: 2ms }] }";
 const FLAKY: &str = "handlers: { any: [{ work: 2ms }, { fail: { '500': 2% } }] }";
 

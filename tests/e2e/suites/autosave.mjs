@@ -10,6 +10,7 @@ import { SHOP, append, text, write } from "../workspace.mjs";
 const SAMPLE = JSON.parse(readFileSync(new URL("../released/2787c05/designs.json", import.meta.url), "utf8"));
 
 const WITH_SLIDER = JSON.parse(readFileSync(new URL("../released/638769a/designs.json", import.meta.url), "utf8"));
+const WITH_BEATS = JSON.parse(readFileSync(new URL("../released/71617aa/designs.json", import.meta.url), "utf8"));
 
 const designs = (page) => dialog(page).locator(".designs > li");
 
@@ -178,6 +179,13 @@ export const tests = {
     await page.evaluate(storeSample, WITH_SLIDER);
     assert.equal(await reopen(page, 0), WITH_SLIDER[0].text);
     assert.equal(await slider(page, "errors@app/2").getAttribute("aria-valuetext").then((text) => parseFloat(text)), 30);
+  },
+
+  "a released design with SLO tiles and beats opens whole": async (world) => {
+    const page = await world.open();
+    await page.evaluate(storeSample, WITH_BEATS);
+    assert.equal(await reopen(page, 0), WITH_BEATS[0].text);
+    await page.locator(".c-slo").nth(1).waitFor();
   },
 
   "designs of format 1 open, and are restored, renamed, duplicated and deleted": async (world) => {

@@ -212,6 +212,7 @@ mod tests {
 
     fn response(design: u32, seed: u32, refusal: Option<&str>) -> SamplerResponse {
         let answers = RunResults {
+            warnings: Vec::new(),
             metrics: Vec::new(),
             holds: vec![(seed.to_string(), netsplit_base::summary::CheckOutcome::Yes)],
         };

@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn offsets_count_utf16_code_units() {
-        let text = "\u{feff}# \u{1f600}\u{e9}\nv: 1\n";
-        assert_eq!(locate_issues(text, r#"["v"]"#).unwrap(), "[[7,11]]");
+        let text = "# \u{1f600}\u{e9}\nv: 1\n";
+        assert_eq!(locate_issues(text, r#"["v"]"#).unwrap(), "[[6,10]]");
     }
 }

@@ -68,5 +68,7 @@ fn as_document(name: &str, bytes: &[u8], is_alone: bool) -> Option<DocumentText>
 
 /// True if an unindented line opens a code fence or an element. The reader takes a document that starts like YAML for a broken scenario.
 fn has_stray_block(text: &str) -> bool {
-    text.lines().any(|line| line.starts_with(['`', '~', '<', ':']) && line.contains("netsplit"))
+    const OPENINGS: [&str; 6] = ["`", "~", "<", ":", "{{", "{%"];
+    let opens = |line: &str| OPENINGS.iter().any(|opening| line.starts_with(opening));
+    text.lines().any(|line| opens(line) && line.contains("netsplit"))
 }

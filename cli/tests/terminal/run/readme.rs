@@ -63,7 +63,9 @@ fn run(folder: &Path, line: &str) -> (i32, String) {
     let output = output.expect("the binary starts");
     let stderr = String::from_utf8_lossy(&output.stderr);
     let location = folder.display();
-    assert!(!output.stdout.is_empty(), "{location}: {line}: {stderr}");
+    let written = arguments.iter().skip_while(|word| **word != "-o").nth(1);
+    let has_output = written.is_some_and(|name| folder.join(name).exists());
+    assert!(has_output || !output.stdout.is_empty(), "{location}: {line}: {stderr}");
     if let Some(file) = file {
         fs::write(folder.join(file), &output.stdout).expect("the folder is writable");
     }

@@ -2,6 +2,7 @@
 
 use super::failure::Failure;
 use crate::guidance::simulator::{Sample, check_results};
+use netsplit_base::caveat::CaveatCode;
 use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_base::unit::Unit;
@@ -86,7 +87,18 @@ impl Check {
         Declaration::of(self.id()).is_some_and(Declaration::checks_correctness)
     }
 
+    /// True if the run meets the SLO but leaves a part of the scenario untested, which no fix is meant to change.
+    pub(super) fn is_untested(&self, run: &Summary) -> bool {
+        run.has_warning(&self.name, CaveatCode::NotExercised)
+    }
+
+    /// The outcome as a fix is judged: an SLO that is only untested counts as passed.
     pub(super) fn outcome(&self, run: &Summary) -> Option<CheckOutcome> {
+        self.reported_outcome(run)
+            .map(|it| if self.is_untested(run) { CheckOutcome::Yes } else { it })
+    }
+
+    fn reported_outcome(&self, run: &Summary) -> Option<CheckOutcome> {
         let check = check_results(run).find(|(name, ..)| *name == self.name);
         check.map(|(_, holds, _)| holds)
     }
@@ -184,7 +196,7 @@ impl Check {
         };
         let truncation = run.truncated.as_deref().filter(|_| holds != CheckOutcome::No);
         let message = truncation.unwrap_or(message).trim_end_matches('.');
-        let outcomes = sample.runs.iter().map(|run| self.outcome(run));
+        let outcomes = sample.runs.iter().map(|run| self.reported_outcome(run));
         let same_outcomes =
             outcomes.filter(|other| other.unwrap_or(CheckOutcome::Undecided) == holds);
         let count = same_outcomes.count();

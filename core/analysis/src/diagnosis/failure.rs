@@ -91,6 +91,9 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             Some(index) if unconfirmed_slos.contains(&index) => {
                 failures.push(unfixed("Supply the assumed values to decide this SLO"));
             }
+            _ if is_inconclusive && target.check.is_untested(&baseline.runs[0]) => {
+                failures.push(unfixed("No change of the design decides this SLO"));
+            }
             _ if baseline.is_truncated() => failures.push(unfixed(TRUNCATED)),
             None if is_inconclusive => failures.push(unfixed(NOT_AN_SLO)),
             _ => goal.targets.push(target),

@@ -169,8 +169,8 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<Caveat>)
     }
     let summary = evaluate(&facts);
     let run = Run { plan: Arc::clone(&group.plan), recording: Arc::clone(&recording), summary };
-    let mut caveats: Vec<_> = run.summary.run_notices().cloned().collect();
-    caveats.extend(default_caveats(&run, seed));
+    let defaults = default_caveats(&run, seed);
+    let caveats = [run.summary.caveats, defaults].concat();
     (runs, caveats)
 }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use netsplit_base::caveat::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
@@ -36,6 +37,8 @@ pub struct RunResults {
     pub metrics: Vec<Metric>,
     /// The name and outcome of each SLO and verdict (built-in check).
     pub holds: Vec<(String, CheckOutcome)>,
+    /// The reasons why SLOs that the run meets have not passed.
+    pub warnings: Vec<Caveat>,
 }
 
 impl Design {
@@ -115,8 +118,10 @@ impl Design {
         let mut metrics = evaluation::measure(facts, ids);
         let is_required = |id: &str| ids.is_none() || plan.wants(id);
         let mut verdicts = evaluation::check(facts, &is_required);
+        let mut warnings = Vec::new();
         let evaluate_slo = |(want, goal): &(String, Slo)| {
-            let (result, _) = objective_of(facts, want, goal, &metrics, &verdicts);
+            let (result, warning) = objective_of(facts, want, goal, &metrics, &verdicts);
+            warnings.extend(warning);
             (result.want, result.holds)
         };
         let mut outcomes: Vec<_> = plan.goals.iter().map(evaluate_slo).collect();
@@ -134,7 +139,7 @@ impl Design {
                 metric.value = None;
             }
         }
-        RunResults { metrics, holds: outcomes }
+        RunResults { metrics, holds: outcomes, warnings }
     }
 
     /// True if the run that produced `answers` ended early at a resource limit, or left one of this design's SLOs inconclusive.
@@ -150,7 +155,11 @@ impl RunResults {
         let verdicts = summary.verdicts.iter().map(|verdict| (verdict.name.clone(), verdict.holds));
         let truncation =
             recording.truncated.map(|_| (COMPLETION_CHECK.to_owned(), CheckOutcome::Undecided));
-        Self { metrics: summary.metrics.clone(), holds: verdicts.chain(truncation).collect() }
+        Self {
+            metrics: summary.metrics.clone(),
+            holds: verdicts.chain(truncation).collect(),
+            warnings: Vec::new(),
+        }
     }
 
     /// True if the run reached a resource limit and ended early.
@@ -455,6 +464,7 @@ mod tests {
     #[test]
     fn an_outcome_is_counted_once_for_each_run() {
         let results_with = |outcome| RunResults {
+            warnings: Vec::new(),
             metrics: Vec::new(),
             holds: vec![("atomic".to_owned(), outcome), ("atomic".to_owned(), outcome)],
         };

@@ -95,6 +95,7 @@ mod tests {
 
     fn p99_limit() -> Threshold {
         let results = RunResults {
+            warnings: Vec::new(),
             metrics: Vec::new(),
             holds: ["conservation", "p99 <= 250ms", "availability >= 99%"]
                 .map(|want| (want.to_owned(), CheckOutcome::Yes))

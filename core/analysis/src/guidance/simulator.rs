@@ -339,6 +339,7 @@ impl Sample {
 
     pub(super) fn run_results(&self) -> Vec<RunResults> {
         let to_results = |run: &Arc<Run>| RunResults {
+            warnings: Vec::new(),
             metrics: run.metrics.clone(),
             holds: check_results(run).map(|(name, holds, _)| (name.to_owned(), holds)).collect(),
         };

@@ -65,13 +65,13 @@ fn a_number_stays_with_its_unit() {
 
 #[test]
 fn a_check_is_a_short_noun_phrase() {
-    for (name, expected) in [
-        ("Linearizability", "the linearizability check"),
-        ("Durability of acknowledged writes", "the durability check"),
-        ("Recovery after faults", "the recovery check"),
-        ("Absence of crash loops", "the check for crash loops"),
+    for (id, name, expected) in [
+        ("linearizable", "Linearizability", "the linearizability check"),
+        ("nothing-lost", "Durability of acknowledged writes", "the durability check"),
+        ("recovers", "Recovery after faults", "the recovery check"),
+        ("no-crash-loop", "Absence of crash loops", "the check for crash loops"),
     ] {
-        assert_eq!(Sentence::check("id", name).clause(), expected);
+        assert_eq!(Sentence::check(id, name).clause(), expected);
     }
 }
 

@@ -156,7 +156,7 @@ fn the_old_leader_is_in_the_minority_on_every_seed() {
 fn a_leader_fault_without_a_leader_has_no_effect_and_is_reported() {
     let faults = json!([{ "fault": "crash", "at": "0s", "lasts": "1s", "target": "leader:db" }]);
     let run = runner::run(&store_scenario(3, &faults), 1).unwrap();
-    let notice = "faults.0: there was no leader at 0s, so the fault on leader:db had no effect";
+    let notice = "The fault “leader:db not started” was not tested: there was no leader at 0s, so the fault on leader:db had no effect. Start the fault at another time.";
     assert_eq!(run.summary.notices, [notice]);
     assert!(run.recording.resolved_targets[0].processes.is_empty());
 }

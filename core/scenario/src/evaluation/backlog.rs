@@ -85,6 +85,11 @@ impl Backlog {
         self.kind == BacklogKind::ConsumerLag
     }
 
+    /// True for the queue or the unfinished work of this node.
+    pub(super) fn is_in(&self, node: &NodeShape) -> bool {
+        matches!(self.kind, BacklogKind::Queue | BacklogKind::InFlight) && self.name == node.label
+    }
+
     /// True if the backlog is an overflowing queue. Its count of rejected calls covers the whole run.
     pub fn is_overflow(&self) -> bool {
         matches!(self.kind, BacklogKind::Overflow(_))
@@ -146,6 +151,13 @@ pub fn growing(charts: &[Chart]) -> Option<Backlog> {
         })
     });
     backlogs.max_by(|left, right| left.growth.total_cmp(&right.growth))
+}
+
+/// True if the consumer lag of one topic is still growing at the end.
+pub(super) fn grows_in_topic(facts: &EvaluationContext<'_>, topic: &str) -> bool {
+    let levels = crate::node_kinds::topics::backlog_levels(facts, Some(topic));
+    let axis = super::charts(facts, &|id| id == CHARTS[1]);
+    axis.first().is_some_and(|axis| sustained_growth_rate(axis, &levels, true).is_some())
 }
 
 /// The growth of a line per second, if it exceeds the drift of a random walk with the same steps, and has not stopped.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::collections::SortedSet;
 use netsplit_base::params::join_names;
-use netsplit_base::summary::{CheckOutcome, ObjectiveResult};
+use netsplit_base::summary::{CheckOutcome, Metric};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Slo;
 use netsplit_engine::recording::accesses::accesses;
@@ -23,21 +23,24 @@ use crate::results::Declaration;
 /// A run with more events than this is not repeated.
 const MAX_EVENTS: u64 = 2_000_000;
 
-/// Repeats the run with `on_error: fail` in the steps that leave it unset, and names the first passed SLO on failures that then fails.
-pub(super) fn notice(facts: &EvaluationContext<'_>, results: &[ObjectiveResult]) -> Option<Caveat> {
+/// Repeats the run with `on_error: fail` in the steps that leave it unset, and names the first SLO on failures that is met, and then fails.
+pub(super) fn notice(facts: &EvaluationContext<'_>, metrics: &[Metric]) -> Option<Caveat> {
     let document = custom_document(facts.plan)?;
     let is_on_failures =
         |id: &str| Declaration::of(id).is_some_and(|it| it.family == Family::Failures);
-    let goals = facts.plan.goals.iter().zip(results);
-    let passed = goals.filter_map(|((want, goal), result)| match goal {
-        Slo::Metric { id, .. } if result.holds == CheckOutcome::Yes && is_on_failures(id) => {
+    let is_met = |goal| objective("", goal, metrics, &[]).holds == CheckOutcome::Yes;
+    let passed = facts.plan.goals.iter().filter_map(|(want, goal)| match goal {
+        Slo::Metric { id, .. } if is_on_failures(id) && is_met(goal) => {
             Some((want, goal, id.as_str()))
         }
         Slo::Metric { .. } | Slo::Verdict(_) => None,
     });
     let ids: Vec<_> = passed.clone().map(|(.., id)| id).collect();
-    let seed =
-        facts.recording.seed.filter(|_| !ids.is_empty() && facts.recording.events <= MAX_EVENTS)?;
+    let is_whole = facts.recording.truncated.is_none();
+    let seed = facts
+        .recording
+        .seed
+        .filter(|_| is_whole && !ids.is_empty() && facts.recording.events <= MAX_EVENTS)?;
     let nodes = &facts.plan.shape.topology.nodes;
     let caches = forgiven_caches(facts);
     let names: Vec<_> =
@@ -59,7 +62,7 @@ pub(super) fn notice(facts: &EvaluationContext<'_>, results: &[ObjectiveResult])
         .find(|result| recording.truncated.is_none() && result.holds == CheckOutcome::No)?;
     let unset = nodes.iter().filter(|node| steps.iter().any(|(_, cache)| *cache == node.name));
     Some(CaveatCode::AssumedSafeguard.with(format!(
-        "`{}` passes only because a failed lookup in {} counts as a miss. With a cache client that raises an error instead, it fails: {} Set `{first_step}.on_error` to `fail` to test that, or to `load`.",
+        "`{}` is met only because a failed lookup in {} counts as a miss. With a cache client that raises an error instead, it fails: {} Set `{first_step}.on_error` to `fail` to test that, or to `load`.",
         failure.want,
         join_names(unset.map(|node| node.label.as_str())),
         failure.says

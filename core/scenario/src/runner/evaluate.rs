@@ -38,7 +38,7 @@ pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
         warnings.extend(warning);
     }
     let mut caveats = caveats::run_caveats(plan, recording);
-    caveats.extend(cache_errors::notice(facts, &objectives));
+    caveats.extend(cache_errors::notice(facts, &metrics));
     caveats.extend(doubts::of_run(facts));
     let has_failure = objectives.iter().any(|slo| slo.holds == CheckOutcome::No);
     // The cause of a failed SLO names its backlog.

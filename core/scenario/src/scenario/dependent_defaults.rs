@@ -96,6 +96,14 @@ fn write_to_orchestrators(scenario: &mut Scenario, written: &Value) {
         let unstated = names.iter().filter(|name| written["requests"][name]["does"].is_null());
         types.extend(unstated.filter(|name| reaches(Some(name.as_str()))).cloned());
     }
+    // A router declares its scatter-gather and range requests to be reads.
+    for node in scenario.nodes.values() {
+        if let Kind::Router(router) = &node.kind {
+            for name in router.everywhere.iter().chain(&router.neighbours) {
+                types.remove(name);
+            }
+        }
+    }
     for (client, workload) in &mut scenario.workload {
         let (Workload::Open(Open { mix, .. }) | Workload::Closed(Closed { mix, .. })) = workload;
         if clients.contains(client) {

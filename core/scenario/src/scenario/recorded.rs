@@ -43,7 +43,7 @@ choices! {
     /// A role that an imported node may have, but that is not simulated.
     pub enum PossibleRole {
         /// The node is simulated as a cache or a store, but may hold the jobs of workers.
-        JobQueue = "job queue",
+        JobQueue = "job-queue",
         /// The node receives no events, but may consume a queue.
         Consumer = "consumer",
         /// The node is simulated as a consumer, but may publish instead.

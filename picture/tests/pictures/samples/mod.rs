@@ -104,6 +104,7 @@ fn distributions() -> Vec<(&'static str, Scene)> {
 /// A sweep whose latency spans several orders of magnitude, with one unmeasured value.
 fn sweep_chart() -> Scene {
     let answers = RunResults {
+        warnings: Vec::new(),
         metrics: Vec::new(),
         holds: vec![("p99 <= 250ms".to_owned(), CheckOutcome::Yes)],
     };
@@ -124,6 +125,7 @@ fn sweep_chart() -> Scene {
 /// A heat map over two settings, with one unmeasured cell.
 fn heat_map() -> Scene {
     let answers = RunResults {
+        warnings: Vec::new(),
         metrics: Vec::new(),
         holds: vec![("p99 <= 250ms".to_owned(), CheckOutcome::Yes)],
     };

@@ -32,6 +32,9 @@ const MAX_NAME_LENGTH: usize = 40;
 const ONE_PASSES: &str = "the SLO passes";
 const ALL_PASS: &str = "these SLOs pass";
 
+/// The same for SLOs that stay inconclusive, because a part of the scenario is untested.
+const MET: [&str; 2] = ["the SLO is met", "these SLOs are met"];
+
 /// On the page, a longer description gives way to the change's name.
 const MAX_DESCRIPTION_LENGTH: usize = 140;
 
@@ -177,7 +180,9 @@ impl Fix {
             .unwrap_or_else(|| "no other main result gets clearly worse".into());
         let [text, shared_text, repeated_text, statement] = match verdict {
             Ok(mark) => {
-                let [result, shared_result] = [ONE_PASSES, ALL_PASS].map(|passes| {
+                let is_untested = check.is_untested(&after.runs[0]);
+                let verbs = if is_untested { MET } else { [ONE_PASSES, ALL_PASS] };
+                let [result, shared_result] = verbs.map(|passes| {
                     sentence![clause, pass_clause(check, passes, mark, &before)].stop()
                 });
                 [

@@ -1,5 +1,6 @@
 //! Words an Impact: the incidents, then what requests and events suffered meanwhile, then the counts of the whole run.
 
+use netsplit_base::caveat::CaveatCode;
 use netsplit_base::sort;
 use netsplit_base::unit::Unit;
 use netsplit_scenario::censoring::bound_prefix;
@@ -69,7 +70,8 @@ pub(super) fn describe(
     let clauses = period_clauses(harms, active, [start, end]);
     if clauses.is_empty() {
         let has_harm = harms.iter().any(|harm| !harm.is_unrelated);
-        let verdict = (!has_harm && !breaks_check).then_some("that does no harm:");
+        let is_tested = run.summary.caveats.iter().all(|it| it.code != CaveatCode::NotExercised);
+        let verdict = (!has_harm && !breaks_check && is_tested).then_some("that does no harm:");
         let rest = sentence![verdict, none_fails, ", and none is clearly slower"];
         let counts = counts
             .map(|counts| sentence![if has_harm { "but" } else { "in the whole run," }, counts]);

@@ -13,9 +13,6 @@ use super::candidate::{Candidate, compare_cost, mean};
 use crate::experiment::seeds::Design;
 use crate::experiment::{Probability, space};
 
-/// Availability below this threshold causes a warning, unless an SLO already bounds availability or goodput.
-const AVAILABILITY_WARNING_THRESHOLD: f64 = 0.99;
-
 /// Confidence level of [`Confirmation::min_pass_rate`].
 const CONFIDENCE: f64 = 0.95;
 
@@ -247,15 +244,6 @@ impl Optimizer {
             || design.plan().wants(super::DEFAULT_COST_METRIC)
         {
             caveats.extend(assumptions.prices.clone());
-        }
-        let has_failure_slo = ["availability", "goodput"].map(|id| design.plan().wants(id));
-        let runs = cheapest.into_iter().flat_map(Candidate::runs);
-        let min_availability = runs.filter_map(|run| run.availability).fold(1.0, f64::min);
-        if min_availability < AVAILABILITY_WARNING_THRESHOLD && !has_failure_slo.contains(&true) {
-            caveats.push(format!(
-                "No SLO limits failures, and this design's availability is as low as {}. It may meet a latency SLO by failing fast; add an SLO such as `availability >= 99%`.",
-                Unit::Share.print(min_availability)
-            ));
         }
         caveats
     }

@@ -3,6 +3,7 @@ use super::*;
 fn optimizer() -> Optimizer {
     let mut document = netsplit_labs::presets::first().document();
     document.set("duration", "5s".into()).unwrap();
+    document.set("faults", serde_json::json!([])).unwrap();
     let objectives = serde_json::json!([{ "want": "availability >= 99%" }]);
     document.set("objectives", objectives).unwrap();
     let axes = vec![Axis::parse("nodes.app.replicas=1..6").unwrap()];

@@ -39,7 +39,6 @@ pub(super) struct RunSample {
     pub(super) latency: Option<f64>,
     #[serde(default)]
     pub(super) is_latency_lower_bound: bool,
-    pub(super) availability: Option<f64>,
     /// Why the run did not pass.
     pub(super) reasons: Vec<String>,
     /// Distance from passing: each SLO adds between 0 and 1.
@@ -58,8 +57,7 @@ impl DesignTrial {
 
     fn measure_design(&self, design: &Design) -> RunSample {
         let plan = design.plan();
-        let (answers, backlog) =
-            design.run_for_capacity(self.seed, &[&self.cost, &self.latency, "availability"]);
+        let (answers, backlog) = design.run_for_capacity(self.seed, &[&self.cost, &self.latency]);
         let is_cost_fixed = self.cost == DEFAULT_COST_METRIC && plan.deployments.is_empty();
         let cost = if is_cost_fixed { Some(plan.price) } else { answers.value(&self.cost) };
         let outcomes = answers.holds.iter().map(|(_, holds)| *holds);
@@ -95,7 +93,6 @@ impl DesignTrial {
             is_cost_fixed,
             latency: answers.value(&self.latency),
             is_latency_lower_bound: has_lower_bound(&answers.metrics, &self.latency),
-            availability: answers.value("availability"),
             shortfall: unmet_requirements.iter().map(|miss| miss.threshold_distance).sum(),
             reasons: unmet_requirements.into_iter().map(|miss| miss.reason).collect(),
             failed_verdicts: verdict_failures.map(|(name, _)| name.clone()).collect(),
@@ -134,7 +131,12 @@ impl UnmetRequirement {
 
     fn for_slo(want: &str, goal: &Slo, holds: CheckOutcome, answers: &RunResults) -> Self {
         if holds == CheckOutcome::Undecided {
-            return Self::inconclusive(format!("{want} is inconclusive"));
+            let warning = answers.warnings.iter().find(|warning| warning.is_about(Some(want)));
+            let reason = warning.map(|it| format!(". {}", it.text.trim_end_matches('.')));
+            return Self::inconclusive(format!(
+                "{want} is inconclusive{}",
+                reason.unwrap_or_default()
+            ));
         }
         let (reason, distance) = match value_and_distance(goal, answers) {
             Some((value, distance)) => (format!("{want} failed with {value}"), distance),

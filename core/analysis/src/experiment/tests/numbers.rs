@@ -118,7 +118,7 @@ fn overall_latency_includes_failed_requests() {
     let [overall, successes] = &summary.objectives[..] else {
         panic!("there are two objectives");
     };
-    assert_eq!((overall.holds, successes.holds), (CheckOutcome::No, CheckOutcome::Yes));
+    assert_eq!((overall.holds, successes.holds), (CheckOutcome::No, CheckOutcome::Undecided));
     assert!(overall.says.starts_with("p99 latency is 1.00 s."), "{}", overall.says);
     assert!(successes.says.contains("This latency excludes the"), "{}", successes.says);
 }

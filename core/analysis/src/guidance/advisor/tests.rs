@@ -6,7 +6,8 @@ use netsplit_labs::presets;
 use serde_json::{Map, Value, json};
 
 use super::*;
-use crate::guidance::{Job, Simulator, assess};
+use crate::guidance::effect::MeasuredEffect;
+use crate::guidance::{FixTrial, Job, Simulator};
 
 /// Seeds on which both designs run.
 const SEEDS: u32 = 5;
@@ -89,11 +90,18 @@ fn each_fix_improves_the_metrics_of_its_rule() {
         let advice = advise(&flawed_design).unwrap().swap_remove(0);
         let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         let simulator = Simulator::new(SEEDS, f64::INFINITY, &run_jobs);
-        let differences = assess(&flawed_design, &advice, &simulator).trials;
+        let as_written = FixTrial::for_advice(&flawed_design, &advice).unwrap();
+        let with_fault = as_written.with_fault(&advice);
+        let measure = |trial: FixTrial| {
+            let [before, after] =
+                trial.scenarios.each_ref().map(|design| simulator.run_all_seeds(design).unwrap());
+            let effect = MeasuredEffect::from_samples(&before, &after, advice.key_metrics);
+            trial.describe_effect(&effect, SEEDS)
+        };
+        let differences: Vec<_> = [as_written].into_iter().chain(with_fault).map(measure).collect();
         let expected = case["better"].as_str().unwrap();
-        let mut improvements = differences.iter().flat_map(|(_, difference)| &difference.better);
-        let sentences: Vec<_> =
-            differences.iter().map(|(_, difference)| difference.to_string()).collect();
+        let mut improvements = differences.iter().flat_map(|difference| &difference.better);
+        let sentences: Vec<_> = differences.iter().map(ToString::to_string).collect();
         if !improvements.any(|text| text.starts_with(expected)) {
             ineffective_fixes.push((advice.rule, sentences));
         }

@@ -1,11 +1,11 @@
 //! Guarantees that a run of an own design keeps only by luck, or whose check cannot see a race that the run has.
 
 use netsplit_base::caveat::{Caveat, CaveatCode};
-use netsplit_base::params::join_names;
 use netsplit_engine::driver::ConsistencyLevel;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Comparison, Slo};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
+use netsplit_machines::replication::leader_follower::{AckMode, LeaderFollowerSettings};
 use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
 
 use crate::assumptions::custom_document;
@@ -70,8 +70,10 @@ fn race(facts: &EvaluationContext<'_>, demand: Demand) -> Option<String> {
         Demand::Linearizability | Demand::Serializability | Demand::DurableWrites => {
             races.lost_updates.clone()
         }
-        Demand::FreshReads | Demand::Atomicity => races.early_events.clone(),
-        Demand::Session | Demand::DurableEvents => None,
+        Demand::FreshReads | Demand::Atomicity | Demand::DurableEvents => {
+            races.early_events.clone()
+        }
+        Demand::Session => None,
     }
 }
 
@@ -98,7 +100,12 @@ fn undermines(
                 && can_miss_write()
         }
         (Demand::Linearizability | Demand::DurableWrites, Guarantee::Kept) => {
-            is_store && has_call(true) && has_failed_over(facts, node)
+            // Synchronous replication loses writes only in a split brain, which is no matter of luck.
+            let followers = settings.machine_as::<LeaderFollowerSettings>();
+            is_store
+                && followers.is_none_or(|mode| mode.acknowledge == AckMode::Async)
+                && has_call(true)
+                && has_failed_over(facts, node)
         }
         (Demand::DurableEvents, Guarantee::Kept) => !is_store && has_failed_over(facts, node),
         _ => false,
@@ -121,6 +128,6 @@ fn describe(name: &str, label: &str, weakness: &Weakness) -> String {
     format!(
         "The settings of {label} cannot guarantee this: {}. Set {}.",
         weakness.why,
-        join_names(lines.iter().map(String::as_str))
+        lines.join(", and ")
     )
 }

@@ -44,9 +44,16 @@ impl Derived for StoresVerdict {
 }
 
 /// The history of the store that determined the result of the `linearizable` check. If no store was read, the history of the
-/// first store that was called.
+/// first store that was called. If only clients saw a violation, their history.
 pub fn deciding_history(facts: &EvaluationContext<'_>) -> Option<Vec<StoreCall>> {
     let first_called = facts.recording.store_calls.first()?.store;
+    let of_stores = facts.get::<StoresVerdict>().0.holds;
+    if of_stores != CheckOutcome::No
+        && scope::takes_client_view(facts, &["linearizable"])
+        && !facts.get::<super::answers::ClientReads>().0.is_empty()
+    {
+        return Some(super::sessions::client_history(facts));
+    }
     let store = facts.get::<StoresVerdict>().1.unwrap_or(first_called.into());
     Some(history::store_operations(facts, store))
 }

@@ -131,7 +131,7 @@ fn lost_updates(facts: &EvaluationContext<'_>, requests: &ByRequest) -> Option<S
     }
     let (store, count) = worst(&races)?;
     Some(format!(
-        "Updates may be lost: {} read a value from {}, and overwrote it after another request had changed it. If the write depends on that read, make it `{{ compare_and_set: {} }}`; otherwise remove the read, or move it after the write.",
+        "Possible lost updates: {} read a value from {}, and overwrote it after another request had changed it. If the write depends on that read, make it `{{ compare_and_set: {} }}`; otherwise remove the read, or move it after the write.",
         counted(count, "request"),
         label(facts.plan, store),
         facts.plan.shape.topology.nodes[usize::from(store)].name

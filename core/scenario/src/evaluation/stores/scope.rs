@@ -7,13 +7,12 @@ use netsplit_base::params::join_names;
 use netsplit_base::summary::{CheckOutcome, Evidence};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_checker::history::Completion;
 use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext, IN_TRANSIT, Loss};
 use netsplit_engine::recording::StoreCall;
+use netsplit_engine::vocabulary::Outcome;
 
 use super::answers::ClientReads;
 use super::client_view::ClientView;
-use super::history::completion;
 use super::staleness::is_successful_read;
 use crate::assumptions::custom_document;
 use crate::node_kinds::pending_predicate;
@@ -114,7 +113,7 @@ impl Derived for UnstoredWrites {
         let view = facts.get::<ClientView>();
         let is_pending = pending_predicate(facts);
         let unanswered: SortedSet<_> = (facts.recording.store_calls.iter())
-            .filter(|call| call.kind.mutates() && completion(call) == Completion::Unknown)
+            .filter(|call| call.kind.mutates() && may_have_arrived(facts, call))
             .map(|call| (call.request, view.spaces.space_of(call.store)))
             .collect();
         let overdue = view.undelivered.iter().filter(|write| {
@@ -130,4 +129,16 @@ impl Derived for UnstoredWrites {
         };
         Self { lost: lost.into_iter().map(loss).collect(), unconfirmed: unconfirmed.len() }
     }
+}
+
+/// True if a store may have applied a write that it has not acknowledged.
+fn may_have_arrived(facts: &EvaluationContext<'_>, call: &StoreCall) -> bool {
+    let has_timeouts = || {
+        let mut routes = facts.plan.shape.routes.iter().zip(&facts.recording.routes);
+        routes.any(|(route, series)| {
+            route.to == call.store && series.outcomes[Outcome::Timeout as usize] > 0
+        })
+    };
+    matches!(call.outcome, None | Some(Outcome::Timeout | Outcome::Deposed | Outcome::Unavailable))
+        || call.attempts > 1 && has_timeouts()
 }

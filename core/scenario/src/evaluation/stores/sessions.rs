@@ -116,7 +116,7 @@ pub fn session_history(facts: &EvaluationContext<'_>) -> Option<Vec<StoreCall>> 
 }
 
 /// The operations of clients, with distinct keys for each key space. Entries that a cache has loaded from no store are left out.
-fn client_history(facts: &EvaluationContext<'_>) -> Vec<StoreCall> {
+pub(super) fn client_history(facts: &EvaluationContext<'_>) -> Vec<StoreCall> {
     let mut calls = facts.get::<ClientView>().operations.clone();
     calls.retain(|call| !is_untracked(facts, call));
     let mut spaces = SortedSet::new();

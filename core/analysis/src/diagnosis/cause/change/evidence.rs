@@ -369,6 +369,7 @@ mod tests {
             let goal = Slo::parse(expression, &netsplit_scenario::runner::catalogue()).unwrap();
             let slos = [(expression.to_owned(), goal)];
             let [passed, failed] = [CheckOutcome::Yes, CheckOutcome::No].map(|holds| RunResults {
+                warnings: Vec::new(),
                 metrics: Vec::new(),
                 holds: vec![(expression.to_owned(), holds)],
             });
