@@ -91,8 +91,7 @@ fn error_cases() -> [MistakeCase; 7] {
 }
 
 /// Mistakes that only give a notice.
-fn notice_cases() -> [MistakeCase; 7] {
-    let publish = |topic: &str| json!({ "publish": topic, "to": "events" });
+fn notice_cases() -> [MistakeCase; 5] {
     let group_topic = |partitions: u32, retention: Value| json!({ "to": ["payment"], "parallel": partitions, "retention": retention, "group": { "session": "10s" } });
     [
         (
@@ -112,18 +111,6 @@ fn notice_cases() -> [MistakeCase; 7] {
             json!(["payment"]),
             "nodes.stock",
             "this ledger receives no paid events, so the ledger waits for this confirmation and never makes a reservation",
-        ),
-        (
-            "nodes.payment.handlers.order",
-            json!([publish("order"), publish("paid")]),
-            "nodes.events.topics.order",
-            "each event triggers another event in an endless cycle: order -> order",
-        ),
-        (
-            "nodes.payment.handlers.order",
-            json!([{ "fail": { "400": "20%" } }, publish("order"), publish("order"), publish("paid")]),
-            "nodes.events.topics.order",
-            "each event triggers 1.6 more events in an endless cycle: order -> order",
         ),
         (
             "nodes.events.topics.paid.retention",
@@ -153,27 +140,4 @@ fn each_mistake_is_reported_at_its_path() {
             "{path}: found {messages:#?}, expected at {expected_path}: {expected}"
         );
     }
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test"]
-fn an_event_storm_truncates_the_run_and_names_its_cause() {
-    let mut document = valid_scenario();
-    let publish_twice =
-        json!([{ "publish": "order", "to": "events" }, { "publish": "order", "to": "events" }]);
-    let topic = json!({ "to": ["payment"], "delivery": "queue", "parallel": 10_000 });
-    for (path, value) in [
-        ("nodes.payment.handlers.order", publish_twice),
-        ("nodes.payment.concurrency", json!(100_000)),
-        ("nodes.payment.registers", Value::Null),
-        ("nodes.events.topics.order", topic),
-    ] {
-        document.set(path, value).expect("there is such a place");
-    }
-    let summary = labs::run(&document, 1).summary;
-    let reason = summary.truncated.expect("it is cut short");
-    assert!(reason.contains("64 MB of memory") || reason.contains("events"), "{reason}");
-    let mut notices = summary.notices.iter();
-    let cycle_notice = "each event triggers 2.0 more events in an endless cycle: order -> order";
-    assert!(notices.any(|notice| notice.contains(cycle_notice)), "{:?}", summary.notices);
 }

@@ -277,6 +277,8 @@ fn an_event_loop_is_refused_with_its_name_unless_it_can_end() {
             format!("{{ branch: [{{ do: [{again}] }}, {{ weight: 9, do: [{{ work: 1ms }}] }}] }}"),
             None,
         ),
+        (format!("{{ fail: {{ 500: 50% }} }}, {again}"), Some("triggers another")),
+        (format!("{{ fail: {{ 400: 50% }} }}, {again}"), None),
         (format!("{{ try: [{{ work: 1ms }}], else: [{again}] }}"), None),
     ] {
         let scenario = format!(

@@ -153,27 +153,28 @@ fn events_reach_every_subscriber_including_the_publisher() {
 }
 
 #[test]
-fn event_cycles_are_reported() {
-    let notices_for = |path: &str, value: Value| {
-        let mut document = broker_scenario(&json!({}), "disk", &json!([]));
-        document.set(path, value).unwrap();
-        let plan = runner::plan(&document).unwrap();
-        let message = plan.notices.iter().map(|notice| notice.problem.clone());
-        message.collect::<Vec<_>>()
-    };
+fn endless_event_loops_are_refused() {
     let publish = json!({ "publish": "jobs", "to": "events" });
     let fail = |status: &str| json!({ "fail": { status: "50%" } });
-    let cycle_notice = "each event triggers another event in an endless cycle: jobs -> jobs";
-    for (steps, expected) in [
-        (json!([publish]), Some(cycle_notice)),
+    for (steps, amplification) in [
+        (json!([publish]), Some("another")),
+        (json!([publish, publish]), Some("2.0 more")),
         // The event is redelivered until its handler succeeds.
-        (json!([fail("500"), publish]), Some(cycle_notice)),
+        (json!([fail("500"), publish]), Some("another")),
         // Half of the events fail each time.
         (json!([fail("400"), publish]), None),
-        (json!([fail("400"), publish, publish]), Some(cycle_notice)),
+        (json!([fail("400"), publish, publish]), Some("another")),
     ] {
-        let notices = notices_for("nodes.worker.handlers.jobs", steps.clone());
-        assert_eq!(notices, Vec::from_iter(expected), "{steps}");
+        let mut document = broker_scenario(&json!({}), "disk", &json!([]));
+        document.set("nodes.worker.handlers.jobs", steps.clone()).unwrap();
+        let problem = runner::plan(&document).err().map(|issues| issues.to_string());
+        assert_eq!(problem.is_some(), amplification.is_some(), "{steps}");
+        if let Some((problem, amplification)) = problem.zip(amplification) {
+            let expected = format!(
+                "topic jobs -> worker -> topic jobs, in which each event triggers {amplification}"
+            );
+            assert!(problem.contains(&expected), "{problem}");
+        }
     }
 }
 
