@@ -124,3 +124,14 @@ fn a_connect_timeout_is_imported_if_it_can_expire() {
     assert_eq!(import_pool("0.25s")["connect_timeout"], "250ms");
     assert!(import_pool("15s").is_null());
 }
+
+#[test]
+fn an_unknown_listener_field_is_named() {
+    let imported = detect_and_import(
+        "static_resources:
+  listeners: [{ name: in, address: { pipe: { path: a } }, per_connection_buffer_limit_bytes: 9 }]
+  clusters: [{ name: a, connect_timeout: 1s }]",
+    );
+    assert_note(&imported, "per_connection_buffer_limit_bytes: not modelled");
+    assert!(!imported.notes.concat().contains("address"));
+}

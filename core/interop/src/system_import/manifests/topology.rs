@@ -198,7 +198,7 @@ impl DeclaredSystem {
             calls.entry(*broker).or_default().push(vec![*consumer]);
         }
         let applications = self.applications();
-        let mut references = Vec::from_iter(self.references.iter().copied());
+        let mut references: Vec<_> = self.references.iter().copied().collect();
         references.retain(|it| applications.contains(&it.from));
         references.sort_by_key(|it| {
             (Some(it.from) != entry, self.subscriptions.contains_key(&it.from), !it.is_address)
