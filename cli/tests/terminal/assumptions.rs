@@ -223,8 +223,9 @@ fn the_optimizer_rejects_a_growing_backlog() {
         model["duration"] = json!("10s");
         model["workload"]["users"]["rate"] = json!("100/s");
         model["nodes"]["app"]["handlers"]["any"] = json!([step]);
-        model["nodes"]["bus"] =
-            json!({ "kind": "broker", "topics": { "jobs": { "to": ["worker"], "parallel": 32 } } });
+        if step.get("publish").is_some() {
+            model["nodes"]["bus"] = json!({ "kind": "broker", "topics": { "jobs": { "to": ["worker"], "parallel": 32 } } });
+        }
         model["nodes"]["worker"] = json!({ "kind": "service", "concurrency": 2, "handlers": { "any": [{ "work": "exp(50ms)" }] } });
         let result = run_on_scenario(
             &model,

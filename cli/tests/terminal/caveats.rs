@@ -167,7 +167,7 @@ fn every_study_prints_the_caveats_that_need_a_run() {
         .replace("steps", "zone: eu/a, steps")
         .replace("b: { kind: participant", "b: { zone: us/a, kind: participant");
     let text =
-        scenario_yaml(&nodes, "slos: [p50 < 30ms]").replace("loop:", "mix: { reads: 80% }, loop:");
+        scenario_yaml(&nodes, "slos: [p50 < 30ms]").replace("loop:", "mix: { reads: 100% }, loop:");
     for command in [
         "compare - --with global.load=2 --seeds 2",
         "sweep - --over global.load=1,2 --seeds 1",

@@ -294,8 +294,10 @@ impl DesignBuilder<'_> {
         let stale_modes = ["followers", "bounded", "quorum"];
         let may_be_stale = stale_modes.iter().any(|mode| self.has_choice("replication", mode));
         slos.push(match () {
-            () if self.has_choice("consistency", "strong") => "linearizable",
             () if self.has_choice("replication", "leaders") => "converges",
+            // Users see the lag of a read model, however consistent the database is.
+            () if self.has_read_model() => "stale_reads <= 5%",
+            () if self.has_choice("consistency", "strong") => "linearizable",
             () if may_be_stale => "stale_reads <= 5%",
             () => "stale_reads <= 0%",
         });
