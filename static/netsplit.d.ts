@@ -259,6 +259,8 @@ export interface Metric {
   is_lower_bound: boolean;
   /** Unit of the value. */
   unit: Unit;
+  /** The decimals to add to the usual ones, so that the printed value is on the right side of every SLO's bound. */
+  extra_decimals: number;
   /** Help text that defines how the metric is computed. */
   definition: string;
   /** Direction in which the value improves. */
@@ -373,8 +375,12 @@ export interface ObjectiveResult {
   want: string;
   /** Whether the SLO passed, failed or was inconclusive. */
   holds: Holds;
-  /** One sentence on what was measured. */
+  /** What was measured, after the warning if there is one. */
   says: string;
+  /** The requests behind an SLO that limits a ratio of them. */
+  sample: Sample | null;
+  /** Another seed on which the SLO fails, if this run meets it. */
+  failing_seed: number | null;
 }
 
 /** Time span during which a fault is active. */
@@ -389,7 +395,7 @@ export interface FaultSpan {
   to: number;
 }
 
-/** A warning on an SLO that the run meets, or a notice on a whole run. */
+/** A warning, which says why an SLO that the run meets has not passed, or a notice on a whole run. */
 export interface Caveat {
   /** The kind of caveat. */
   code: CaveatCode;
@@ -526,6 +532,16 @@ export interface Evidence {
   says: string;
 }
 
+/** The measured requests of one or more runs, against one SLO. */
+export interface Sample {
+  /** The number of requests. */
+  requests: number;
+  /** The requests that miss the SLO, or may still do so. */
+  misses: number;
+  /** The ratio of requests that may miss the SLO. */
+  allowed_miss_ratio: number;
+}
+
 /** The kind of a caveat. `docs/caveats.md` lists the codes. */
 export type CaveatCode =
   /** A resource limit ended the run. */
@@ -540,21 +556,27 @@ export type CaveatCode =
   | "assumed-safeguard"
   /** A setting has no effect, or probably not the intended one. */
   | "setting"
-  /** An SLO's threshold has no unit. */
+  /** An SLO's threshold has no unit, or is beyond 100 %. */
   | "bare-threshold"
   /** The main cause of a harm rests on a value that the scenario does not set. */
   | "unset-default"
   /** The measurement misses a fault or the steps of a transaction. */
   | "not-exercised"
-  /** An SLO on data passes, but the run has stale responses, lost writes or races that it does not cover. */
+  /** The run has a race that the checks of its stores cannot see. */
   | "outside-scope"
+  /** The settings of a node cannot give the guarantee. */
+  | "weak-settings"
+  /** A latency omits work that has failed. */
+  | "uncounted-failures"
   /** No metric shows a cause. */
   | "hidden-cause"
   /** The run depends on a simplification of the model. */
   | "model-limit"
-  /** An SLO passes on this seed, and fails on another. */
+  /** An SLO is met on this seed, and missed on another. */
   | "other-seeds"
-  /** Too few requests confirm an SLO. */
+  /** No further seed has been tried yet. */
+  | "pending"
+  /** All seeds together have too few requests to decide an SLO. */
   | "small-sample"
   /** The run has not reached a steady state. */
   | "growing-backlog"
@@ -4687,7 +4709,7 @@ export type CanonicalScenario = {
       target?: string;
       tolerance?: string;
     } | null;
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -4846,7 +4868,7 @@ export type CanonicalScenario = {
     zones?: string[];
   } | {
     apply?: string | null;
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -4930,7 +4952,7 @@ export type CanonicalScenario = {
       durability?: "fsync" | "memory";
       fencing?: boolean;
       heartbeat?: string;
-      lag?: string;
+      lag?: string | null;
       leader_reads?: boolean;
       min_in_sync_replicas?: number;
       mode: "leader-follower";
@@ -5008,7 +5030,7 @@ export type CanonicalScenario = {
   } | {
     capacity?: number;
     coalesce?: boolean;
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5045,7 +5067,7 @@ export type CanonicalScenario = {
     zone?: string;
     zones?: string[];
   } | {
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5090,7 +5112,7 @@ export type CanonicalScenario = {
         session?: string;
         static_membership?: boolean;
       } | null;
-      parallel?: number;
+      parallel?: number | null;
       pause?: string;
       retention?: string | null;
       to: string[];
@@ -5099,7 +5121,7 @@ export type CanonicalScenario = {
     zone?: string;
     zones?: string[];
   } | {
-    concurrency?: number;
+    concurrency?: number | null;
     external?: boolean;
     fsync?: string;
     kind: "table";
@@ -5131,7 +5153,7 @@ export type CanonicalScenario = {
     zone?: string;
     zones?: string[];
   } | {
-    concurrency?: number;
+    concurrency?: number | null;
     confirms?: string | null;
     connections?: {
       most?: number;
@@ -5176,7 +5198,7 @@ export type CanonicalScenario = {
     zone?: string;
     zones?: string[];
   } | {
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5245,7 +5267,7 @@ export type CanonicalScenario = {
     attempts?: number;
     compensate_unknown?: boolean;
     compensations?: number | null;
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5317,7 +5339,7 @@ export type CanonicalScenario = {
   } | {
     apply?: string | null;
     at_rest?: string[];
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5412,7 +5434,7 @@ export type CanonicalScenario = {
       durability?: "fsync" | "memory";
       fencing?: boolean;
       heartbeat?: string;
-      lag?: string;
+      lag?: string | null;
       leader_reads?: boolean;
       min_in_sync_replicas?: number;
       mode: "leader-follower";
@@ -5471,7 +5493,7 @@ export type CanonicalScenario = {
     zone?: string;
     zones?: string[];
   } | {
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5500,7 +5522,7 @@ export type CanonicalScenario = {
     zones?: string[];
   } | {
     bug?: string;
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5534,7 +5556,7 @@ export type CanonicalScenario = {
     apply?: string;
     batch?: number;
     checkpoint?: string | null;
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5563,7 +5585,7 @@ export type CanonicalScenario = {
     timeout?: string;
     zones?: string[];
   } | {
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5610,7 +5632,7 @@ export type CanonicalScenario = {
     work?: string;
     zones?: string[];
   } | {
-    concurrency?: number;
+    concurrency?: number | null;
     connections?: {
       most?: number;
       work?: string;
@@ -5731,7 +5753,7 @@ export type CanonicalScenario = {
   };
   title?: string;
   v: number;
-  warm_up?: string;
+  warm_up?: string | null;
   workload: Record<string, {
     arrivals?: "constant" | "poisson";
     loop: "open";
