@@ -129,8 +129,9 @@ fn the_fix_of_a_lost_message_claims_only_the_seeds_that_lose_it() {
     };
     let runs: Vec<_> = (1..=8).map(run).collect();
     let mut counts = Vec::new();
-    for seeds in runs.windows(3).filter(|seeds| seeds[0].exit_code == 1) {
-        let count = seeds.iter().filter(|run| run.exit_code == 1).count();
+    let fails = |run: &crate::harness::CliOutput| run.stdout.contains("availability 99.");
+    for seeds in runs.windows(3).filter(|seeds| fails(&seeds[0])) {
+        let count = seeds.iter().filter(|run| fails(run)).count();
         let claim = ["the only one of 3", "on the 2 of 3 seeds", "on 3 of 3 seeds"][count - 1];
         assert!(seeds[0].stdout.contains(claim), "{}", seeds[0].stdout);
         counts.push(count);

@@ -143,9 +143,16 @@ impl Design {
     }
 
     /// True if the run that produced `answers` ended early at a resource limit, or left one of this design's SLOs inconclusive.
+    ///
+    /// Beside a failed SLO, an SLO with a warning does not count: its number is known, and the run has failed either way.
     pub fn is_inconclusive(&self, answers: &RunResults) -> bool {
-        let mut slo_outcomes = answers.holds.iter().take(self.0.goals.len());
-        answers.is_truncated() || slo_outcomes.any(|(_, holds)| *holds == CheckOutcome::Undecided)
+        let slos = || answers.holds.iter().take(self.0.goals.len());
+        let has_failed = slos().any(|(_, holds)| *holds == CheckOutcome::No);
+        let has_warning = |want| answers.warnings.iter().any(|it| it.is_about(Some(want)));
+        answers.is_truncated()
+            || slos().any(|(want, holds)| {
+                *holds == CheckOutcome::Undecided && !(has_failed && has_warning(want))
+            })
     }
 }
 
