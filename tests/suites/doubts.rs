@@ -59,7 +59,8 @@ fn a_guarantee_fails_on_the_first_seed_that_refutes_it() {
         design(&store("reads: any"), "rate: 60/s", "slos: [linearizable]"),
     ] {
         let lucky = lucky_seed(&text);
-        let unlucky = (lucky..).find(|seed| run_alone(&text, *seed).summary.outcome() == No);
+        let unlucky =
+            (lucky..lucky + 8).find(|seed| run_alone(&text, *seed).summary.outcome() == No);
         let summary = settled(&text, lucky);
         assert_eq!((summary.outcome(), witness_seed(&summary)), (No, unlucky), "{text}");
         assert!(summary.objectives[0].says.contains(&format!("seed {}:", unlucky.unwrap())));

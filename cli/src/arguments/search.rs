@@ -110,6 +110,10 @@ fn moments(text: &str) -> Result<u32, String> {
     number.ok_or_else(|| format!("expected a whole number from 2 to {MAX}"))
 }
 
+fn parse_check(text: &str) -> Result<String, String> {
+    typed_slos::check_slo(text).map(|()| text.to_owned())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -125,8 +129,4 @@ mod tests {
             );
         }
     }
-}
-
-fn parse_check(text: &str) -> Result<String, String> {
-    typed_slos::check_slo(text).map(|()| text.to_owned())
 }

@@ -17,7 +17,7 @@ pub(crate) fn junit_xml(report: &Report) -> String {
     );
     let verdicts = report.summary.verdicts.iter();
     let verdict_cases = verdicts.map(|verdict| verdict_case(verdict, &report.summary));
-    let mut slo_suite = test_suite(format!("{}: objectives", report.title), slo_cases);
+    let mut slo_suite = test_suite(&format!("{}: objectives", report.title), slo_cases);
     let impact = report.impact.iter().map(|impact| format!("Impact: {}", impact.text));
     let notices: Vec<_> = impact
         .chain(report.summary.run_notices().map(|notice| format!("Notice: {notice}")))
@@ -28,7 +28,7 @@ pub(crate) fn junit_xml(report: &Report) -> String {
     let mut junit_report = quick_junit::Report::new("netsplit");
     junit_report.set_time(Duration::ZERO).add_test_suites([
         slo_suite,
-        test_suite(format!("{}: verdicts", report.title), verdict_cases),
+        test_suite(&format!("{}: verdicts", report.title), verdict_cases),
     ]);
     // Serialisation fails only for a name or time that XML cannot represent, and the report has neither.
     let xml = junit_report.to_string().unwrap_or_default();
@@ -37,11 +37,11 @@ pub(crate) fn junit_xml(report: &Report) -> String {
 }
 
 /// Reporters need `time` and `classname`. All checks share one run, and the report must be reproducible, so every time is zero.
-fn test_suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite {
-    let mut suite = TestSuite::new(name.as_str());
+fn test_suite(name: &str, cases: impl Iterator<Item = TestCase>) -> TestSuite {
+    let mut suite = TestSuite::new(name);
     suite.set_time(Duration::ZERO);
     for mut case in cases {
-        case.set_classname(name.as_str()).set_time(Duration::ZERO);
+        case.set_classname(name).set_time(Duration::ZERO);
         suite.add_test_case(case);
     }
     suite

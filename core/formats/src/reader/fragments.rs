@@ -125,7 +125,7 @@ fn add_keys(value: &mut Value, added: Value) -> Result<(), Vec<String>> {
             for (key, added) in added {
                 match entries.get_mut(&key) {
                     Some(value) => {
-                        add_keys(value, added).map_err(|keys| [vec![key], keys].concat())?
+                        add_keys(value, added).map_err(|keys| [vec![key], keys].concat())?;
                     }
                     None => drop(entries.insert(key, added)),
                 }

@@ -122,6 +122,13 @@ impl Card {
             self.rows.retain(|row| matches!(row.content, Content::Replicas | Content::Outcomes));
         } else if self.rows.len() < earlier.rows.len() {
             self.rows.append(&mut self.hidden_rows);
+        } else if earlier
+            .rows
+            .iter()
+            .all(|row| !matches!(row.content, Content::Pool | Content::Work))
+        {
+            // The card has no room for a thread pool that the change has filled.
+            self.rows.retain(|row| row.content != Content::Pool);
         }
         for (row, earlier) in self.rows.iter_mut().zip(&earlier.rows) {
             row.keep_pool(earlier);

@@ -55,7 +55,7 @@ pub(super) fn merge(base: &mut Value, overrides: Value) {
                 let is_merged_list = MERGED_LISTS.contains(&key.as_str());
                 match (base_map.entry(key).or_insert(Value::Null), value) {
                     (Value::Array(items), Value::Array(more)) if is_merged_list => {
-                        items.extend(more)
+                        items.extend(more);
                     }
                     (slot, value) => merge(slot, value),
                 }
