@@ -1,5 +1,6 @@
 //! Connects an embed to its `<netsplit-lab>` element: applies the element's attribute changes and reports results to it.
 
+use netsplit_base::caveat::CaveatCode;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Span;
 use netsplit_labs::link::completeness::is_boundary_name;
@@ -32,7 +33,11 @@ pub(super) fn use_element(state: &StateHandle) {
         host::call("connect", &apply.into_js_value());
     });
     let last_reported_run = use_mut_ref(|| 0);
-    let is_final = state.is_settled() && !state.race.is_pending(&state.settings);
+    let awaits_seeds = state
+        .shown_summaries()
+        .iter()
+        .any(|summary| summary.caveats.iter().any(|caveat| caveat.code == CaveatCode::Pending));
+    let is_final = state.is_settled() && !state.race.is_pending(&state.settings) && !awaits_seeds;
     if let Some(summary) = state.runs.summary().filter(|_| is_final)
         && last_reported_run.replace(state.runs.shown_id()) != state.runs.shown_id()
         && host::is_present()

@@ -116,6 +116,7 @@ impl SeedCheck {
         }
         let recording = simulation.finish();
         if recording.truncated.is_some() {
+            self.max_tries = self.tried;
             return Progress::Ended;
         }
         self.tried += 1;
@@ -128,7 +129,7 @@ impl SeedCheck {
         let settle = |question: &Question| {
             let mut result = question.result.clone();
             let has_passed = result.holds == CheckOutcome::Yes;
-            let conclusion = question.conclusion(self.tried, &self.plan);
+            let conclusion = question.conclusion(self);
             let failure = question.failure.as_ref().filter(|_| conclusion.is_some());
             result.failing_seed = failure.map(|(seed, _)| *seed);
             let warning = match conclusion {
@@ -200,10 +201,17 @@ impl Question {
         }
     }
 
-    /// The outcome and its reason after `tried` further seeds, unless they leave the result as it is.
-    fn conclusion(&self, tried: u32, plan: &Plan) -> Option<(CheckOutcome, Caveat)> {
+    /// The outcome and its reason after the seeds so far, unless they leave the result as it is.
+    fn conclusion(&self, check: &SeedCheck) -> Option<(CheckOutcome, Caveat)> {
+        let (tried, plan) = (check.tried, &*check.plan);
         let failure = self.failure.as_ref().map(|(seed, says)| failure_text(*seed, says));
         let (holds, code, text) = match self.reason {
+            _ if check.max_tries == 0 => (
+                CheckOutcome::Undecided,
+                CaveatCode::OtherSeeds,
+                "One run may be lucky, and that of the next seed was truncated. Lower `duration`."
+                    .to_owned(),
+            ),
             _ if tried == 0 => (
                 CheckOutcome::Undecided,
                 CaveatCode::Pending,
