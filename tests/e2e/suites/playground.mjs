@@ -100,8 +100,8 @@ export const tests = {
     await enter(typed(page, "objectives.0.want"), "p99 <= soon");
     await control(page, "objectives.0.want").locator(".refusal", { hasText: "soon" }).waitFor();
     await afterRun(page, () => enter(typed(page, "objectives.0.want"), "p99 <= 1s"));
-    // A small sample is pending until other seeds agree.
-    await page.locator(".verdict[aria-expanded=true]", { hasText: /1s: passed$/ }).waitFor();
+    // No SLO allows the failures of this lab any more.
+    await page.locator(".verdict[aria-expanded=true]", { hasText: /1s: inconclusive$/ }).waitFor();
   },
 
   "a fault is switched off and on": async (world) => {
