@@ -46,6 +46,7 @@ mod replay_impairment;
 mod replay_log;
 mod router;
 mod router_pairs;
+mod runner_bounds;
 mod runner_memory;
 mod saga;
 mod saga_guarantees;

@@ -7,7 +7,7 @@ use netsplit_engine::plan::Slo;
 use serde_json::Value;
 
 use super::apply;
-use crate::planner::bounds::ambiguous_bound;
+use crate::runner::bounds::ambiguous_bound;
 use crate::runner::catalogue;
 use crate::scenario::{Document, canonical_path};
 

@@ -40,10 +40,10 @@ pub use ledger::plan::Settings as LedgerSettings;
 pub use limiter::plan::limit_of;
 pub use router::settings::RouterSettings;
 pub use saga::observer::torn::{StepDefect, TornStep, torn_steps};
-pub use shared::DEFAULT_ZONE;
 pub use table::observer::torn_writes;
 pub use topics::{Subscription, subscriptions};
 
+pub(crate) use broker::loops::check as check_event_loops;
 pub(crate) use broker::observer::{pending_predicate, topics};
 pub(crate) use broker::{
     delivers_to_group, guards_minimum_isr, has_retention, limits_poll_interval, subscriber_routes,

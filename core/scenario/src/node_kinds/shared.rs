@@ -22,9 +22,6 @@ pub trait SharedFields {
 
 impl SharedFields for super::client::params::Client {}
 
-/// The zone of a node that does not specify one, unless the scenario names exactly one region.
-pub const DEFAULT_ZONE: &str = "home/a";
-
 /// Declares the parameters of a node kind like `declare!`, followed by a `shared` block with any of these lines:
 ///
 /// | line | fields | methods |
@@ -100,20 +97,20 @@ macro_rules! node {
             /// The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones
             /// round-robin. If the scenario names only one region, the default is the zone `a` of that region.
             $(#[doc = $more])*
-            zones: Vec<String> = vec![$crate::node_kinds::shared::DEFAULT_ZONE.to_owned()], @fixed;
+            zones: Vec<String> = vec![$crate::scenario::DEFAULT_ZONE.to_owned()], @fixed;
         ] $methods $($rest)*);
     };
     (@add $about:tt $name:ident [$($fields:tt)*] [$($methods:tt)*] $(#[doc = $more:literal])* zone; $($rest:tt)*) => {
         node!(@add $about $name [$($fields)*
             /// The availability zone in which all instances of this node run, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region.
-            zone: String = $crate::node_kinds::shared::DEFAULT_ZONE.to_owned(), @fixed;
+            zone: String = $crate::scenario::DEFAULT_ZONE.to_owned(), @fixed;
             /// Spreads the instances over several availability zones, overriding `zone`. Instances are assigned to the zones
             /// round-robin.
             $(#[doc = $more])*
             zones: Vec<String> = Vec::new(), @fixed;
         ] [$($methods)*
             fn ignores_zone(&self) -> bool {
-                self.zone != $crate::node_kinds::shared::DEFAULT_ZONE && !self.zones().contains(&self.zone)
+                self.zone != $crate::scenario::DEFAULT_ZONE && !self.zones().contains(&self.zone)
             }
         ] $($rest)*);
 

@@ -38,7 +38,7 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
         crate::node_kinds::endpoints::check_cycles(scenario, issues);
     }
     if issues.is_empty() {
-        crate::node_kinds::broker::loops::check(scenario, issues);
+        crate::node_kinds::check_event_loops(scenario, issues);
     }
 }
 

@@ -6,7 +6,6 @@
 //! covers a majority of those zones.
 
 mod balancing;
-pub mod bounds;
 mod calls;
 mod chaos;
 pub(crate) mod check;

@@ -4,9 +4,9 @@ use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_engine::plan::{Notice, Plan};
 use netsplit_engine::recording::{Budget, Recording};
 
+use super::bounds::ambiguous_bound;
 use super::{hidden_causes, model_limits};
 use crate::evaluation::{self, doubts};
-use crate::planner::bounds::ambiguous_bound;
 use crate::scenario::aliases::standard::standard_path;
 
 /// A notice with its path in standard terms.

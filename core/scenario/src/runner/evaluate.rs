@@ -12,11 +12,11 @@ use netsplit_engine::plan::{Comparison, Plan, Slo};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
+use super::bounds::ambiguous_bound;
 use super::{cache_errors, caveats};
 use crate::censoring::{in_worst_case, value_text};
 use crate::evaluation::incident::is_incident_metric;
 use crate::evaluation::{self, InFlightEffect, SloSample, doubts, requests::Latencies};
-use crate::planner::bounds::ambiguous_bound;
 use crate::sentence::Sentence;
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.

@@ -1,5 +1,6 @@
 //! Runs a scenario from its document to its summary: plan, simulate, evaluate.
 
+pub mod bounds;
 mod cache_errors;
 pub mod caveats;
 pub(crate) mod evaluate;

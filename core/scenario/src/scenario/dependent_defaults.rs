@@ -12,9 +12,7 @@ use netsplit_base::collections::SortedSet;
 use netsplit_base::params::Ratio;
 use serde_json::Value;
 
-use super::{Closed, Kind, Open, RequestOperation, Scenario, Step, Workload};
-use crate::node_kinds::broker::params::Delivery;
-use crate::node_kinds::shared::DEFAULT_ZONE;
+use super::{Closed, DEFAULT_ZONE, Kind, Open, RequestOperation, Scenario, Step, Workload};
 
 /// Completes a scenario that was read from `written`.
 pub(super) fn apply(scenario: &mut Scenario, written: &Value) {
@@ -28,10 +26,7 @@ pub(super) fn apply(scenario: &mut Scenario, written: &Value) {
             node.kind.place_in(zone);
         }
         if let Kind::Broker(broker) = &mut node.kind {
-            for (name, topic) in &mut broker.topics {
-                let is_unset = keys["topics"][name].get("parallel").is_none();
-                topic.parallel.take_if(|_| is_unset && topic.delivery == Delivery::Queue);
-            }
+            broker.remove_queue_limits(&|topic| keys["topics"][topic].get("parallel").is_none());
         }
     }
     if scenario.nodes.values().any(|node| matches!(node.kind, Kind::Orchestrator(_))) {

@@ -108,6 +108,9 @@ pub use workload::{
 use netsplit_base::params::{self, Field, Issues, Path, declare};
 use netsplit_base::time::Span;
 
+/// The zone of a node that does not specify one, unless the scenario names exactly one region.
+pub const DEFAULT_ZONE: &str = "home/a";
+
 /// The version of the scenario format that this engine writes.
 pub const VERSION: u32 = 1;
 

@@ -7,7 +7,8 @@ use netsplit_engine::plan::{Distance, PlannedFault, RoutePlan};
 use super::symptom::Symptom;
 use super::{Context, Finding};
 use crate::cause::{Delay, Family, Mechanism};
-use crate::node_kinds::{self, shared::DEFAULT_ZONE};
+use crate::node_kinds;
+use crate::scenario::DEFAULT_ZONE;
 
 /// A route that crosses regions, as seen from one calling process.
 struct CrossRegionRoute<'a> {

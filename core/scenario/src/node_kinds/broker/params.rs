@@ -167,3 +167,12 @@ choices! {
         After = "after",
     }
 }
+
+impl Broker {
+    /// Lets each selected queue deliver as many jobs as its consumers can take.
+    pub(crate) fn remove_queue_limits(&mut self, is_selected: &dyn Fn(&str) -> bool) {
+        for (name, topic) in &mut self.topics {
+            topic.parallel.take_if(|_| topic.delivery == Delivery::Queue && is_selected(name));
+        }
+    }
+}

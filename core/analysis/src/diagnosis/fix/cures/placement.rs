@@ -1,7 +1,7 @@
 //! Cures that let a node survive a fault: more replicas, or other zones or regions.
 
 use netsplit_base::time::Span;
-use netsplit_scenario::node_kinds::DEFAULT_ZONE;
+use netsplit_scenario::scenario::DEFAULT_ZONE;
 use netsplit_scenario::scenario::names_zone;
 use netsplit_scenario::scenario::only_instance::{Instance, stops_only_instance};
 use netsplit_scenario::scenario::phrase::region_title;
