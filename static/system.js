@@ -1,4 +1,4 @@
-// The elements of two dialogs: "Import your system" and "What breaks it?". The page loads this on first use.
+// The element of the dialog "Import your system". The page loads this on first use.
 
 /**
  * @typedef {{ name: string, traces: number, rate: string, matches: boolean, rows: string[][], chart: string }} EntryFit
@@ -11,12 +11,6 @@
  * @property {Record<string, number>} leaf_calls
  * @property {EntryFit[]} entries
  * @property {string[]} notes
- */
-
-/**
- * @typedef {{ remedy: string, passes: boolean, warning?: string, effects: string[], design?: string, experiment?: string }} Fix
- * @typedef {{ label: string, title: string, sentences: string[], scenario: string, cause?: string | null, fix?: Fix | null }} Finding
- * @typedef {{ headline: string, findings: Finding[], top: number[], survived: string[], untested: string[], assumptions: string[], notes: string[] }} StressReport
  */
 
 /** @typedef {File | FileSystemEntry | null} Source */
@@ -88,7 +82,7 @@ class Analysis extends HTMLElement {
    * @param {(message: any) => void} onProgress
    * @param {(result: any) => void} onResult
    */
-  start(job, onProgress, onResult = () => {}) {
+  start(job, onProgress, onResult) {
     this.stop();
     const finish = (/** @type {unknown} */ result) => {
       this.stop();
@@ -122,15 +116,6 @@ class Analysis extends HTMLElement {
   choose(...scenarios) {
     this.scenarios = scenarios;
     this.dispatchEvent(new Event("change", { bubbles: true }));
-  }
-
-  /**
-   * Asks the page to edit the design by the change from one scenario to another.
-   * @param {string[]} scenarios
-   */
-  apply(...scenarios) {
-    this.scenarios = scenarios;
-    this.dispatchEvent(new Event("submit", { bubbles: true }));
   }
 }
 
@@ -286,103 +271,7 @@ class SystemImport extends Analysis {
   }
 }
 
-/**
- * The last stress test. Opening a finding closes the dialog, so this lets the user return to the other findings.
- * @type {{ scenario: string, report: StressReport } | undefined}
- */
-let lastTest;
-
-/** Stress tests the scenario in the attribute `scenario`. It passes two scenarios to the page, which compares them. */
-class StressTest extends Analysis {
-  /** @type {HTMLElement[]} */
-  #fixes = [];
-
-  connectedCallback() {
-    const about = hint("Each node and zone is crashed and slowed down in turn, and the load is raised. Every experiment runs on seed 1.");
-    this.replaceChildren(about, this.running, this.stage, this.problem, this.result);
-    const scenario = this.getAttribute("scenario") ?? "";
-    const last = lastTest;
-    if (!last || (last.scenario !== scenario && last.report.findings.every((finding) => finding.scenario !== scenario))) return this.#run(scenario);
-    this.#show(last.scenario, last.report);
-    this.stop();
-    this.result.prepend(element("p", {}, "These are the results of the last stress test. ", button("Run it again", () => this.#run(last.scenario), "do")));
-  }
-
-  stop() {
-    super.stop();
-    for (const pending of this.querySelectorAll(".pending")) pending.replaceWith(hint("The search for a fix was cancelled."));
-  }
-
-  /** @param {string} scenario */
-  #run(scenario) {
-    this.result.replaceChildren();
-    let runs = 0;
-    /** @type {Finding[] | undefined} */
-    let findings;
-    this.start({ method: "stressTest", scenario }, ({ ran, found, report, rank, cause, fix }) => {
-      if (report) {
-        findings = report.findings;
-        lastTest = { scenario, report };
-        this.#show(scenario, report);
-        this.stage.textContent = "Searching for fixes…";
-        Object.assign(this.bar, { max: report.top.length || 1, value: 0 });
-      } else if (found) {
-        this.result.append(element("p", {}, element("b", {}, "Harm: "), `${found}.`));
-      } else if (!findings) {
-        this.stage.textContent = `Running the experiments: ${counted(++runs, "run")} done…`;
-      } else if (!ran) {
-        Object.assign(findings[rank], { cause, fix });
-        this.#fixes[rank].replaceChildren(...this.#fix(scenario, findings[rank]));
-        this.bar.value += 1;
-      }
-    });
-  }
-
-  /** @type {(scenario: string, report: StressReport) => void} */
-  #show(scenario, { headline, findings, top, survived, untested, assumptions, notes }) {
-    this.#fixes = findings.map((finding) => element("div", { className: "fix" }, ...this.#fix(scenario, finding)));
-    /** @type {(finding: Finding, rank: number) => HTMLElement} */
-    const item = ({ label, title, sentences, scenario: experiment }, rank) =>
-      element(
-        "li",
-        {},
-        element("p", {}, element("b", {}, `${label}: `), `${title}. `, button("Open this run", () => this.choose(scenario, experiment), "do")),
-        list(sentences),
-        ...(top.includes(rank) ? [this.#fixes[rank]] : []),
-      );
-    const others = hint("The search for fixes covers the three worst findings and the first bottleneck. For another finding, open its run and choose Advice.");
-    this.result.replaceChildren(
-      element("h3", {}, headline),
-      ...section("Assumptions", assumptions, true),
-      element("ol", { className: "findings" }, ...findings.map(item)),
-      ...(findings.length > top.length ? [others] : []),
-      ...section("Not tested", untested, true),
-      ...section("Notes", notes, true),
-      ...section("No harm", survived),
-    );
-  }
-
-  /** @type {(scenario: string, finding: Finding) => HTMLElement[]} */
-  #fix(scenario, { cause, fix, scenario: broken }) {
-    if (fix === undefined) return [element("p", { className: "hint pending" }, "Searching for a fix…")];
-    const causes = cause ? [element("p", {}, element("b", {}, "Cause: "), cause)] : [];
-    if (fix === null) return [...causes, hint("No fix was found.")];
-    const { remedy, passes, warning, effects, design, experiment } = fix;
-    const buttons = element("div", { className: "buttons" });
-    if (design) buttons.append(button("Apply the fix", () => this.apply(scenario, design)));
-    if (experiment) buttons.append(button("Compare in this run", () => this.choose(broken, experiment)));
-    return [
-      ...causes,
-      element("p", {}, element("b", {}, passes ? "Fix: " : "Best partial fix: "), `${remedy}.`),
-      ...(warning ? [element("p", { className: "caution" }, `Caution: ${warning}.`)] : []),
-      list(effects),
-      buttons,
-    ];
-  }
-}
-
 customElements.define("netsplit-system", SystemImport);
-customElements.define("netsplit-stress", StressTest);
 
 /**
  * Imports dropped files and folders: now if the dialog is open, or else when the page opens it.

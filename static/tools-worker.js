@@ -30,12 +30,6 @@ function buildModel({ files, sampling, width }) {
   return JSON.parse(importer.finish(width));
 }
 
-/** @param {{ scenario: string }} job */
-function stressTest({ scenario }) {
-  tools.stressTest(scenario, (/** @type {string} */ message) => report(JSON.parse(message)));
-  return null;
-}
-
 /** @param {{ name: string, values: unknown[] }} job */
 const call = ({ name, values }) => JSON.parse(tools[name](...values));
 
@@ -51,7 +45,7 @@ const drawPicture = ({ request }) => tools.drawPicture(request, () => report({ r
 /** Only starts the worker. */
 const load = () => true;
 
-const METHODS = { buildModel, stressTest, grade, findFixes, drawPicture, load, call };
+const METHODS = { buildModel, grade, findFixes, drawPicture, load, call };
 
 export function start() {
   self.onmessage = ({ data }) => {

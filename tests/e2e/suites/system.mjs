@@ -1,4 +1,4 @@
-// Importing a system from its traces, and stress testing a design.
+// Importing a system from its traces.
 
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { deflateRawSync, gzipSync } from "node:zlib";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, LAB, afterRun, analyse, button, dialog, fromHeader, inspector, metrics, node, selectNode, settled, small, typed, violations } from "../page.mjs";
+import { BUTTON, LAB, afterRun, button, dialog, fromHeader, inspector, metrics, node, selectNode, settled, small, typed, violations } from "../page.mjs";
 
 /** Zipkin traces, ten a second, in which `front` calls `back`. */
 function traces(count = 100, first = 0) {
@@ -147,21 +147,5 @@ export const tests = {
     await button(page, "Show product defaults").click();
     await button(page, "Show product defaults").waitFor({ state: "detached" });
     await page.waitForFunction(loaded);
-  },
-
-  "the stress test ranks findings, opens a run and applies a fix": async (world) => {
-    const page = await world.open(link({ ...small(), duration: "6s", objectives: [{ want: "availability >= 90%" }] }));
-    await analyse(page, "Stress each part");
-    const finding = dialog(page).locator(".findings > li", { hasText: "Single point of failure" }).first();
-    await finding.getByText("Breaks the SLO availability >= 90%").waitFor();
-    await dialog(page).getByRole("progressbar").waitFor({ state: "hidden", timeout: 120_000 });
-    await finding.getByText(/^Cause: .* is down/).waitFor();
-    assert.deepEqual(await violations(page), []);
-    await afterRun(page, () => finding.getByRole("button", { name: "Open this run" }).click());
-    await page.locator(".c-design").nth(1).waitFor();
-    await analyse(page, "Stress each part");
-    await dialog(page).getByText("results of the last stress test").waitFor();
-    await afterRun(page, () => finding.getByRole("button", { name: "Apply the fix" }).click());
-    assert.equal(await dialog(page).count(), 0);
   },
 };

@@ -185,9 +185,6 @@ fn active_dialog(state: &StateHandle, on_write: Callback<Format>) -> Html {
             html! { <Guidance design={state.design().clone()} fix_seed={state.seed()} {tile} {dispatch} /> }
         }
         Some(Dialog::NewDesign) => html! { <Guidance {dispatch} /> },
-        Some(Dialog::Import) => html! { <System key="import" {dispatch} /> },
-        Some(Dialog::Stress) => {
-            html! { <System key="stress" design={state.design().clone()} {dispatch} /> }
-        }
+        Some(Dialog::Import) => html! { <System {dispatch} /> },
     }
 }

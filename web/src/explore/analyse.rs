@@ -25,7 +25,6 @@ pub(super) fn draw(state: &StateHandle) -> Html {
             <details class="fold">
                 <summary class="item tool"><span>{ "What breaks it? " }<small>{ "Find the weak points of the design" }</small></span></summary>
                 { dialog("Review the design", "Advice on risks and ineffective settings", Dialog::Advice) }
-                { dialog("Stress each part", "Crash and slow every dependency", Dialog::Stress) }
                 { study("Try random faults", "Find a failure, then shrink it", Topic::Search(None)) }
             </details>
             { study("How little can it cost?", "Find the cheapest design within the SLOs", Topic::Cheapest(None)) }

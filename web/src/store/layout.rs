@@ -27,8 +27,6 @@ pub enum Dialog {
     NewDesign,
     /// Builds a model from traces and manifests.
     Import,
-    /// Stress tests the scenario.
-    Stress,
 }
 
 /// A tab of the Explore panel.

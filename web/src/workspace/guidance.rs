@@ -73,7 +73,7 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
 }
 
 /// Handles a dialog's request to apply the change from one scenario to another.
-pub(super) fn apply_on_submit(dispatch: &Dispatch) -> Callback<SubmitEvent> {
+fn apply_on_submit(dispatch: &Dispatch) -> Callback<SubmitEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |event: SubmitEvent| {
         if let Ok(change) = scripts::texts_of(&event, "scenarios").try_into() {

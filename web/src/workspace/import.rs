@@ -1,22 +1,16 @@
-//! The dialogs that import a system and stress test a design. Their elements are in `static/system.js`, which loads on first use.
+//! The dialog that imports a system. Its element is in `static/system.js`, which loads on first use.
 
-use netsplit_labs::link::DEFAULT_SEED;
-use netsplit_session::session::{Design, Source};
+use netsplit_session::session::Source;
 use yew::prelude::*;
 
 use crate::browser::scripts;
 use crate::share::prompt::CopyPrompt;
-use crate::store::race::RaceCommand;
 use crate::store::{Action, Dialog, Dispatch, HistoryMode, Ownership};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
-use crate::ui::shared::Shared;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct SystemProps {
-    /// The scenario to stress test; `None` to show the import dialog.
-    #[prop_or_default]
-    pub(crate) design: Option<Shared<Design>>,
     pub(crate) dispatch: Dispatch,
 }
 
@@ -25,13 +19,11 @@ pub(crate) fn System(props: &SystemProps) -> Html {
     let has_failed = use_script("system");
     let close = props.dispatch.callback(|()| Action::ShowDialog(None));
     let dispatch = props.dispatch.clone();
-    let onchange = Callback::from(move |event: Event| open_chosen(&event, &dispatch));
+    let onchange = Callback::from(move |event: Event| open_model(&event, &dispatch));
     html! {
-        <Modal title={if props.design.is_some() { "What breaks it?" } else { "Import your system" }} on_close={close}>
+        <Modal title="Import your system" on_close={close}>
             if has_failed {
                 <LoadFailure feature="This dialog" />
-            } else if let Some(design) = &props.design {
-                <netsplit-stress scenario={design.json()} {onchange} onsubmit={super::guidance::apply_on_submit(&props.dispatch)} />
             } else {
                 <netsplit-system {onchange} />
             }
@@ -39,21 +31,11 @@ pub(crate) fn System(props: &SystemProps) -> Html {
     }
 }
 
-/// Handles the dialog's result: opens a single imported scenario, or shows a pair of scenarios as an experiment on the stress test's seed.
-fn open_chosen(event: &Event, dispatch: &Dispatch) {
-    match scripts::texts_of(event, "scenarios").as_slice() {
-        [model] => {
-            let name = "Imported system".to_owned();
-            let text = model.clone();
-            dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Undoable));
-            dispatch.dispatch(Action::SetOwnership(Ownership::in_workspace()));
-        }
-        [before, after] => {
-            dispatch.dispatch(Action::Seed(DEFAULT_SEED));
-            dispatch
-                .dispatch(Action::Race(RaceCommand::Experiment([before.clone(), after.clone()])));
-        }
-        _ => {}
+fn open_model(event: &Event, dispatch: &Dispatch) {
+    if let Some(text) = scripts::texts_of(event, "scenarios").pop() {
+        let name = "Imported system".to_owned();
+        dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Undoable));
+        dispatch.dispatch(Action::SetOwnership(Ownership::in_workspace()));
     }
 }
 

@@ -9,5 +9,4 @@ pub mod picture;
 pub mod policies;
 pub mod poster;
 pub mod source;
-pub mod stress;
 pub mod system;
