@@ -5,6 +5,7 @@
 //! | [`experiment`] | single runs, comparisons over many seeds, parameter sweeps, fault search and shrinking |
 //! | [`views`] | data for timelines, space-time diagrams and latency breakdowns |
 //! | `diagnosis` | the trigger, cause and fix of a failure; [`guidance`] and [`views`] export its public items |
+//! | [`weak_points`] | the table of what each failure of each part does to a design |
 //! | [`guidance`] | the design advisor and the questionnaire (`core/analysis/guide.json`) |
 //! | [`validation`] | comparisons with published figures (`core/analysis/references`) |
 //!
@@ -40,3 +41,4 @@ pub mod experiment;
 pub mod guidance;
 pub mod validation;
 pub mod views;
+pub mod weak_points;

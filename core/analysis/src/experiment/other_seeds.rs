@@ -29,6 +29,11 @@ use crate::diagnosis::MAX_SEEDS;
 /// The events of all further seeds. A larger run still gets one. Every machine thus gives the same answer.
 const EVENT_BUDGET: u64 = 3_000_000;
 
+/// The most further seeds for a run with this many events.
+pub(crate) fn further_seeds(events: u64) -> u32 {
+    (EVENT_BUDGET / events.max(1)).clamp(1, MAX_SEEDS as u64 - 1) as u32
+}
+
 /// Why an SLO needs further seeds.
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Reason {
@@ -82,13 +87,12 @@ impl SeedCheck {
         };
         let mut kept = summary.verdicts.clone();
         kept.retain(|verdict| verdict.holds == CheckOutcome::Yes && is_guarantee(&verdict.id));
-        let affordable = EVENT_BUDGET / summary.events.max(1);
         let check = Self {
             plan: Arc::clone(plan),
             first_seed: seed,
             sample_interval: None,
             tried: 0,
-            max_tries: affordable.clamp(1, MAX_SEEDS as u64 - 1) as u32,
+            max_tries: further_seeds(summary.events),
             questions: summary.objectives.iter().enumerate().filter_map(question).collect(),
             kept,
             refuted: Vec::new(),

@@ -17,8 +17,8 @@ use netsplit_scenario::scenario::Document;
 use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
-use super::Runner;
 use super::impact_words::{Subjects, describe};
+use super::{Rerun, Runner};
 use crate::diagnosis::trigger::suspects::{self, Suspect};
 use crate::guidance::advisor::with_settings;
 use crate::guidance::simulator::check_results;
@@ -130,10 +130,27 @@ impl Impact {
         let calm = calm.flatten().filter(|calm| calm.summary.truncated.is_none());
         // Without a baseline, only the counts are certain.
         let incidents = if calm.is_some() { incidents } else { Vec::new() };
-        let pair = Pair {
-            plan: &run.plan,
-            lists: [harms, calm.as_ref().map_or(harms, |calm| &calm.harms)],
-        };
+        Self::against(&incidents, (run, harms), calm.as_deref())
+    }
+
+    /// The impact of the last fault of a run, against the run without only that fault; `None` if the fault was never active.
+    pub(crate) fn of_last_fault(
+        document: &Document,
+        (run, harms): (&Run, &HarmList),
+        calm: &Rerun,
+    ) -> Option<Self> {
+        let last = document.scenario().ok()?.faults.len().checked_sub(1)? as u32;
+        let mut suspects = suspects::of(document, &run.summary, &run.plan)?.into_iter();
+        let incident = suspects.find(|suspect| suspect.fault == Some(last))?;
+        Self::against(&[incident], (run, harms), Some(calm))
+    }
+
+    fn against(
+        incidents: &[Suspect],
+        (run, harms): (&Run, &HarmList),
+        calm: Option<&Rerun>,
+    ) -> Option<Self> {
+        let pair = Pair { plan: &run.plan, lists: [harms, calm.map_or(harms, |calm| &calm.harms)] };
         let steps = TIMED_DAMAGES.map(|damage| pair.harmed_steps(damage));
         let periods_of = |incidents: &[Suspect]| {
             steps.each_ref().map(|steps| {
@@ -141,13 +158,12 @@ impl Impact {
                 Periods::of(ranges.map(|range| with_recovery(*range, steps, harms.end)).collect())
             })
         };
-        let periods = periods_of(&incidents);
+        let periods = periods_of(incidents);
         let measured = pair.measure(&periods);
         if incidents.is_empty() && measured.is_empty() {
             return None;
         }
-        let breaks_check =
-            calm.as_ref().is_some_and(|calm| breaks_check(&run.summary, &calm.summary));
+        let breaks_check = calm.is_some_and(|calm| breaks_check(&run.summary, &calm.summary));
         let whole = Periods::union(&periods);
         let has_counts = measured.iter().any(|harm| harm.values.is_none() && !harm.is_unrelated);
         // A harm that is only counted may come from any incident.

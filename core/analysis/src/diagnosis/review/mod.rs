@@ -32,9 +32,9 @@ pub struct Review {
 }
 
 /// What a review reads of a rerun.
-struct Rerun {
-    summary: Summary,
-    harms: HarmList,
+pub(crate) struct Rerun {
+    pub(crate) summary: Summary,
+    pub(crate) harms: HarmList,
 }
 
 /// Simulates a design on a seed; `None` if that run is unavailable.

@@ -1,6 +1,8 @@
 //! The limited resources of a design, and how busy they are in a run.
 
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Names, Piece, Sentence};
 
 use super::system::{Call, System, parameter_path};
 use crate::guidance::simulator::{Run, Sample};
@@ -38,15 +40,17 @@ pub(crate) struct ResourceUsage {
 }
 
 /// The resource that limits a run.
-pub(in crate::guidance) struct Bottleneck {
-    pub(in crate::guidance) resource: Resource,
+pub(crate) struct Bottleneck {
+    pub(crate) resource: Resource,
     /// The name of the resource's node or call.
-    pub(in crate::guidance) target: String,
+    pub(crate) target: String,
     /// A description of the resource, such as `the CPU of db`.
-    pub(in crate::guidance) description: String,
-    pub(in crate::guidance) utilisation: f64,
+    pub(crate) description: String,
+    /// The resource in prose.
+    pub(crate) noun: Sentence,
+    pub(crate) utilisation: f64,
     /// The path of an assumed value that determines its capacity.
-    pub(in crate::guidance) assumed_value_path: Option<String>,
+    pub(crate) assumed_value_path: Option<String>,
 }
 
 impl Resource {
@@ -81,6 +85,24 @@ impl Resource {
             Self::Deliveries(_) => "delivery parallelism",
         };
         format!("the {kind} of {}", self.target_name(system))
+    }
+
+    fn noun(self, system: &System<'_>) -> Sentence {
+        let names = Names(&system.plan.shape.topology);
+        match self {
+            Self::Threads(node) => sentence!["the thread pool of", names.node(node.into())],
+            Self::Cpu(node) => sentence!["the CPU of", names.node(node.into())],
+            Self::Connections(route) => {
+                sentence!["the connection pool of", names.call(route.into())]
+            }
+            Self::Bulkhead(route) => sentence!["the bulkhead of", names.call(route.into())],
+            Self::Deliveries(route) => {
+                let call = system.call(route);
+                let topics = delivered_topics(system, &call);
+                let topics: Vec<_> = topics.map(|it| sentence![Piece::Topic(it.clone())]).collect();
+                sentence!["the number of partitions of", Sentence::list(&topics, "and")]
+            }
+        }
     }
 
     pub(super) fn assumed_value_path(self, system: &System<'_>) -> Option<String> {
@@ -195,11 +217,7 @@ fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<ResourceU
 ///
 /// A caller that waits for a saturated resource looks just as busy as that resource. The lightly loaded run distinguishes the two, because callers do
 /// not wait in it.
-pub(in crate::guidance) fn bottleneck(
-    loaded: &Sample,
-    light: &Sample,
-    ratio: f64,
-) -> Option<Bottleneck> {
+pub(crate) fn bottleneck(loaded: &Sample, light: &Sample, ratio: f64) -> Option<Bottleneck> {
     let system = System::new(&loaded.document).ok()?;
     let [loaded_usages, light_usages] =
         [loaded, light].map(|sample| resource_usages(&system, &sample.runs[0]));
@@ -221,6 +239,7 @@ pub(in crate::guidance) fn bottleneck(
         resource,
         target: resource.target_name(&system).to_owned(),
         description: resource.description(&system),
+        noun: resource.noun(&system),
         utilisation: usage.peak,
         assumed_value_path: resource.assumed_value_path(&system),
     })

@@ -1,0 +1,55 @@
+//! The cause of a cell's main harm, from a traced rerun.
+
+use std::sync::Arc;
+
+use netsplit_engine::recording::Level;
+use netsplit_scenario::cause::Family;
+use netsplit_scenario::runner;
+use netsplit_scenario::sentence::Sentence;
+use serde::{Deserialize, Serialize};
+
+use super::cell::Cell;
+use super::survey::{Survey, simulate};
+use crate::diagnosis::Profile;
+use crate::diagnosis::answer::MAX_EVENTS_TO_TRACE;
+
+/// A latency over the whole run shows the incident if it has grown by this factor.
+const MIN_LATENCY_GROWTH: f64 = 1.5;
+
+/// Why the design lets an incident through.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Explanation {
+    /// The cause, in at most three sentences.
+    pub text: Sentence,
+    /// The indices of the nodes of the causes, from the root to the victims.
+    pub path: Vec<u16>,
+    /// The index of the node at which the victims suffer, such as the one whose threads they wait for.
+    pub node: u16,
+}
+
+impl Survey {
+    /// Traces the cause of a cell's main harm, which takes about three runs; `None` if there is no harm, or its cause is unknown.
+    pub fn explain(&self, cell: &Cell) -> Option<Explanation> {
+        cell.subjects.first()?;
+        let plan = Arc::new(runner::plan(&cell.incident.scenario(self.design())).ok()?);
+        let (run, _) = simulate(&plan, cell.seed, Level::Full);
+        let shows_harm = |id: &String| match run.summary.metric(id) {
+            Some(metric) if Family::of(id) == Family::Latency => {
+                let usual = self.calm().metric(id).and_then(|usual| usual.value);
+                metric.value > usual.map(|usual| MIN_LATENCY_GROWTH * usual)
+            }
+            metric => metric.is_some() || run.summary.verdict(id).is_some(),
+        };
+        // A brief delay moves only the far tail.
+        let tail = (Family::of(&cell.subjects[0]) == Family::Latency).then(|| "p999".to_owned());
+        let ids: Vec<_> = cell.subjects.iter().cloned().chain(tail).filter(shows_harm).collect();
+        let profile = Profile::of_results(&run, cell.seed, &ids, MAX_EVENTS_TO_TRACE, &|| false)?;
+        let chain = ids.iter().find_map(|id| profile.explain(id))?;
+        let nodes = chain.causes.iter().map(|cause| cause.place.node(&plan.shape));
+        Some(Explanation {
+            path: crate::distinct::distinct(nodes),
+            node: chain.main.cause.place.node(&plan.shape),
+            text: chain.text,
+        })
+    }
+}

@@ -1,0 +1,269 @@
+//! The incidents of a design: each way in which each of its parts can fail.
+
+use netsplit_base::collections::SortedMap;
+use netsplit_base::params::Issues;
+use netsplit_base::time::Span;
+use netsplit_engine::plan::Plan;
+use netsplit_scenario::scenario::only_instance::Instance;
+use netsplit_scenario::scenario::part_slider::{PartSlider, fault_values};
+use netsplit_scenario::scenario::{Document, FaultKind};
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{Names, Sentence};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::timing::{Timers, Timing};
+use crate::distinct::distinct;
+use crate::guidance::simulator::without_lesson;
+
+/// The factor by which a slow part is slower.
+pub(super) const SLOWDOWN_FACTOR: u32 = 10;
+
+/// Something that can fail.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Part {
+    /// The node with this key.
+    Node(String),
+    /// A zone, such as `eu/a`.
+    Zone(String),
+    /// A region.
+    Region(String),
+}
+
+/// How a part fails.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum FailureMode {
+    /// One instance is down, and refuses connections. The hosts of a zone do not respond at all.
+    Crash,
+    /// One instance is paused.
+    Hang,
+    /// Every instance is ten times slower.
+    Slow,
+    /// A third party fails every call.
+    Errors,
+    /// Every instance of a replicated node is down.
+    Outage,
+}
+
+/// Identifies a cell, also after the design has changed.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct CellKey {
+    /// The row.
+    pub part: Part,
+    /// The column.
+    pub failure: FailureMode,
+}
+
+/// One failure of one part.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Incident {
+    /// The part and its failure.
+    pub key: CellKey,
+    /// The heading of its row, such as `Orders DB (leader)`.
+    pub label: String,
+    /// The indices of the nodes that it hits.
+    pub nodes: Vec<u16>,
+    /// When it happens, and how long the run is.
+    pub timing: Timing,
+    /// The part in prose.
+    pub(super) name: Sentence,
+    pub(super) redundancy: Redundancy,
+}
+
+/// What stands by when one instance of a part fails.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(super) enum Redundancy {
+    None,
+    Replicas,
+    Followers,
+}
+
+impl Part {
+    /// The target of a fault that hits the whole part, such as `db` or `zone:eu/a`.
+    pub fn target(&self) -> String {
+        match self {
+            Self::Node(key) => key.clone(),
+            Self::Zone(zone) => format!("zone:{zone}"),
+            Self::Region(region) => format!("region:{region}"),
+        }
+    }
+}
+
+impl FailureMode {
+    /// The failures that every part has, in the order of the columns.
+    pub const COLUMNS: [Self; 3] = [Self::Crash, Self::Hang, Self::Slow];
+
+    /// The heading of its column.
+    pub fn heading(self) -> &'static str {
+        match self {
+            Self::Crash | Self::Outage => "crashes",
+            Self::Hang => "hangs",
+            Self::Slow => "10x slower",
+            Self::Errors => "returns errors",
+        }
+    }
+}
+
+impl Incident {
+    /// The entry of `faults`, with its start and length.
+    pub fn fault(&self) -> Value {
+        let CellKey { part, failure } = &self.key;
+        let whole = part.target();
+        let target = self.instance().map_or(whole.clone(), |instance| instance.target(&whole));
+        let mut fault = match (failure, part) {
+            (FailureMode::Crash | FailureMode::Outage, Part::Node(_)) => {
+                json!({ "fault": "crash" })
+            }
+            (FailureMode::Crash | FailureMode::Outage, _) => {
+                json!({ "fault": "crash", "scope": "host" })
+            }
+            (FailureMode::Hang, _) => json!({ "fault": "pause" }),
+            (FailureMode::Slow, _) => json!({ "fault": "slow", "factor": SLOWDOWN_FACTOR }),
+            (FailureMode::Errors, _) => json!({ "fault": "errors", "share": "100%" }),
+        };
+        fault["target"] = target.into();
+        fault["at"] = self.timing.start.to_string().into();
+        fault["lasts"] = self.timing.length.to_string().into();
+        fault
+    }
+
+    /// A copy of `design` with this incident as its last fault, and a run that is long enough.
+    pub fn scenario(&self, design: &Document) -> Document {
+        let mut scenario = with_duration(design, self.timing.duration);
+        scenario.intervene(self.fault());
+        scenario
+    }
+
+    /// The machine that it hits, if it spares others of the same node.
+    pub(super) fn instance(&self) -> Option<Instance> {
+        let hits_one = matches!(self.key.failure, FailureMode::Crash | FailureMode::Hang);
+        match self.redundancy {
+            Redundancy::Replicas if hits_one => Some(Instance::Replica),
+            Redundancy::Followers if hits_one => Some(Instance::Leader),
+            _ => None,
+        }
+    }
+}
+
+pub(super) fn with_duration(design: &Document, duration: Span) -> Document {
+    let mut scenario = design.clone();
+    if design.scenario().is_ok_and(|design| design.duration != duration) {
+        // Cannot fail: the key is at the top level.
+        let _ = scenario.set("duration", duration.to_string().into());
+    }
+    scenario
+}
+
+/// A design without its lesson, its faults and its changes of load. It keeps the sliders of parts and constant error rates.
+///
+/// # Errors
+/// If the document is invalid.
+pub fn without_incidents(document: &Document) -> Result<Document, Issues> {
+    let scenario = document.scenario()?;
+    let is_background = |index: &usize| {
+        let fault = &scenario.faults[*index];
+        PartSlider::at(&scenario, *index).is_some()
+            || fault.occasion.at.0 == 0
+                && matches!(&fault.kind, FaultKind::Errors(errors) if errors.lasts.is_none())
+    };
+    let kept = (0..scenario.faults.len()).filter(is_background);
+    let kept: Vec<_> = kept.map(|index| fault_values(document)[index].clone()).collect();
+    // A fresh document is no lab, so its runs get an Impact.
+    let mut design = Document::from_value(without_lesson(document).value().clone())?
+        .with_limits(document.limits());
+    design.set("faults", if kept.is_empty() { Value::Null } else { kept.into() })?;
+    for client in scenario.workload.keys() {
+        for key in ["spike", "ramp"] {
+            design.set(&format!("workload.{client}.{key}"), Value::Null)?;
+        }
+    }
+    crate::experiment::drop_unplannable_items(&mut design);
+    Ok(design)
+}
+
+/// The incidents of a design.
+#[derive(Default)]
+pub(super) struct Incidents {
+    pub(super) usual: Vec<Incident>,
+    /// Those that break nearly every design: the loss of a lone zone, or of all instances of a node.
+    pub(super) total_outages: Vec<Incident>,
+}
+
+impl Incidents {
+    /// `expanded` is the scenario with its defaults.
+    pub(super) fn of(plan: &Plan, expanded: &Value) -> Self {
+        let timers = Timers { plan, expanded };
+        let mut incidents = Self::default();
+        let servers = (0..plan.shape.traits.len() as u16).filter(|it| !plan.shape.is_client(*it));
+        let mut zones = SortedMap::<&str, Vec<u16>>::new();
+        for node in servers {
+            let key = &plan.shape.topology.nodes[usize::from(node)].name;
+            let is_external = expanded["nodes"][key]["external"] == true;
+            incidents.add_node(&timers, node, is_external);
+            for process in plan.initial_processes(node).filter(|_| !is_external) {
+                let zone = &plan.shape.topology.processes[process as usize].zone;
+                zones.entry(zone).or_default().push(node);
+            }
+        }
+        incidents.add_areas(&timers, &zones);
+        incidents
+    }
+
+    fn add_node(&mut self, timers: &Timers<'_>, node: u16, is_external: bool) {
+        let (shape, index) = (&timers.plan.shape, usize::from(node));
+        let name = sentence![Names(&shape.topology).node(index)];
+        let members = shape.topology.nodes[index].members() as usize;
+        let redundancy = match timers.plan.initial_processes(node).len().min(members) {
+            0 | 1 => Redundancy::None,
+            _ if shape.traits[index].is_led => Redundancy::Followers,
+            _ => Redundancy::Replicas,
+        };
+        let timing = timers.timing(&[node]);
+        let incident = |failure, suffix: &str| Incident {
+            key: CellKey { part: Part::Node(shape.topology.nodes[index].name.clone()), failure },
+            label: name.clause() + suffix,
+            nodes: vec![node],
+            timing,
+            name: name.clone(),
+            redundancy,
+        };
+        let suffix = if redundancy == Redundancy::Followers { " (leader)" } else { "" };
+        self.usual.extend(FailureMode::COLUMNS.map(|failure| incident(failure, suffix)));
+        self.usual.extend(is_external.then(|| incident(FailureMode::Errors, " (errors)")));
+        if redundancy != Redundancy::None {
+            self.total_outages.push(incident(FailureMode::Outage, " (all instances)"));
+        }
+    }
+
+    /// Adds the zones and regions of the user's own servers. A region of one zone has only that zone's row.
+    fn add_areas(&mut self, timers: &Timers<'_>, zones: &SortedMap<&str, Vec<u16>>) {
+        let row = |part: Part, label: String, nodes: &[u16]| {
+            let nodes = distinct(nodes.iter().copied());
+            let timing = timers.timing(&nodes);
+            FailureMode::COLUMNS.map(|failure| Incident {
+                key: CellKey { part: part.clone(), failure },
+                label: label.clone(),
+                nodes: nodes.clone(),
+                timing,
+                name: label.clone().into(),
+                redundancy: Redundancy::None,
+            })
+        };
+        let mut regions = SortedMap::<&str, Vec<&[u16]>>::new();
+        for (zone, nodes) in zones {
+            regions.entry(zone.split('/').next().unwrap_or(zone)).or_default().push(nodes);
+            let [crash, others @ ..] =
+                row(Part::Zone((*zone).to_owned()), format!("zone {zone}"), nodes);
+            if zones.len() == 1 {
+                self.total_outages.push(crash);
+            } else {
+                self.usual.extend([crash].into_iter().chain(others));
+            }
+        }
+        for (region, zones) in regions.iter().filter(|(_, it)| regions.len() > 1 && it.len() > 1) {
+            let part = Part::Region((*region).to_owned());
+            self.usual.extend(row(part, format!("region {region}"), &zones.concat()));
+        }
+    }
+}

@@ -1,0 +1,302 @@
+//! Runs the incidents of one design, each against the same run without it.
+
+use std::sync::{Arc, OnceLock};
+
+use netsplit_base::caveat::Caveat;
+use netsplit_base::params::{Field, Issue, Issues};
+use netsplit_base::sort;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::time::Span;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::{Plan, Slo};
+use netsplit_engine::recording::Level;
+use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::harm_list::{HarmList, Victim};
+use netsplit_scenario::results::{Damage, Declaration};
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::{evaluation, sentence::Names};
+
+use super::cell::{BrokenCheck, Cell, CellHarm, Evidence, State, state_of_count};
+use super::incident::{
+    CellKey, FailureMode, Incident, Incidents, Redundancy, with_duration, without_incidents,
+};
+use super::suffering::{Suffering, share_of_requests};
+use super::timing::{Timers, Timing};
+use super::untested::Untested;
+use super::usage::Usage;
+use super::words::Wording;
+use crate::diagnosis::review::{Impact, MeasuredHarm, Rerun};
+use crate::distinct::distinct;
+use crate::experiment::diagnosis::diagnosed_run;
+use crate::experiment::other_seeds::further_seeds;
+
+/// A harm that ends within this many seconds of the end of the run may not be over.
+const END_MARGIN: f64 = 1.0;
+
+/// A design without its own incidents, its calm run, and the incidents to try on it.
+pub struct Survey {
+    design: Document,
+    pub(super) plan: Arc<Plan>,
+    pub(super) seed: u32,
+    incidents: Incidents,
+    pub(super) usage: Usage,
+    pub(super) calm: Rerun,
+    /// The calm run for each longer duration that an incident may need.
+    longer_calms: Vec<(Span, OnceLock<Option<Rerun>>)>,
+}
+
+impl Survey {
+    /// Removes the incidents of a design, and runs it once.
+    ///
+    /// # Errors
+    /// If the scenario is invalid, or that run is truncated.
+    pub fn new(document: &Document, seed: u32) -> Result<Self, Issues> {
+        runner::plan(document)?;
+        let design = without_incidents(document)?;
+        let scenario = design.scenario()?;
+        let plan = Arc::new(runner::plan(&design)?);
+        let Run { recording, summary, .. } = diagnosed_run(&plan, seed);
+        if summary.truncated.is_some() {
+            let problem = "the run without failures was truncated, so there is nothing to compare with; shorten the duration or lower the request rate";
+            return Err(Issue::whole(problem.to_owned()).into());
+        }
+        let incidents = Incidents::of(&plan, &scenario.write());
+        let timings = incidents.usual.iter().chain(&incidents.total_outages).map(|it| it.timing);
+        let durations = distinct(timings.flat_map(|it| [it.duration, it.extended().duration]));
+        let harms = HarmList::of(&EvaluationContext::new(&plan, &recording));
+        Ok(Self {
+            usage: Usage::of(&scenario, &plan, &recording),
+            calm: Rerun { summary, harms },
+            longer_calms: durations.into_iter().map(|it| (it, OnceLock::new())).collect(),
+            design,
+            plan,
+            seed,
+            incidents,
+        })
+    }
+
+    /// The design without its incidents. [`Incident::scenario`] turns it into the scenario of a cell.
+    pub fn design(&self) -> &Document {
+        &self.design
+    }
+
+    /// The results of the calm run. Each cell simulates about as many events.
+    pub fn calm(&self) -> &Summary {
+        &self.calm.summary
+    }
+
+    /// The caveats of the calm run.
+    pub fn caveats(&self) -> &[Caveat] {
+        &self.calm.summary.caveats
+    }
+
+    /// The incidents of the table, row by row.
+    pub fn incidents(&self) -> &[Incident] {
+        &self.incidents.usual
+    }
+
+    /// The incidents that are tried only on request: the loss of a lone zone, or of all instances of a node.
+    pub fn total_outages(&self) -> &[Incident] {
+        &self.incidents.total_outages
+    }
+
+    /// The incident of a cell, if the design has that part.
+    pub fn incident(&self, key: &CellKey) -> Option<&Incident> {
+        self.incidents().iter().chain(self.total_outages()).find(|incident| incident.key == *key)
+    }
+
+    /// The hangs of leaders that this design sits out, but that `changed` answers with a failover.
+    pub fn brief_hangs(&self, changed: &Self) -> Vec<Incident> {
+        let failover = |survey: &Self, incident: &Incident| {
+            let expanded = survey.design.scenario().ok()?.write();
+            Timers { plan: &survey.plan, expanded: &expanded }.failover(*incident.nodes.first()?)
+        };
+        let brief = |hang: &Incident| {
+            let old = failover(self, hang)?;
+            let new = failover(changed, changed.incident(&hang.key)?).filter(|new| *new < old)?;
+            let length =
+                Span::from_millis((new * 2).min((new + old).scaled(0.5)).as_millis() as u64);
+            Some(Incident { timing: Timing { length, ..hang.timing }, ..hang.clone() })
+        };
+        let hangs = self.incidents().iter().filter(|incident| {
+            incident.key.failure == FailureMode::Hang
+                && incident.redundancy == Redundancy::Followers
+        });
+        hangs.filter_map(brief).collect()
+    }
+
+    /// Runs one incident, for longer if its harm lasts. An incident that may lose data by chance also gets further seeds.
+    pub fn cell(&self, incident: &Incident) -> Cell {
+        if let Some(reason) = Untested::before_run(incident, &self.design, self.calm()) {
+            return Cell::not_tested(incident, self.seed, reason);
+        }
+        let mut cell = self.cell_on_seed(incident, self.seed);
+        if cell.harms.iter().any(|it| persists(&it.harm, incident.timing)) {
+            let longer = Incident { timing: incident.timing.extended(), ..incident.clone() };
+            let longer = self.cell_on_seed(&longer, self.seed);
+            cell = if longer.untested.is_none() { longer } else { cell };
+        }
+        let other = self.unlucky_seed(&cell).map(|seed| self.cell_on_seed(&cell.incident, seed));
+        other.filter(|other| other.state > cell.state).unwrap_or(cell)
+    }
+
+    /// Runs an incident exactly as it is.
+    pub(super) fn cell_on_seed(&self, incident: &Incident, seed: u32) -> Cell {
+        let scenario = incident.scenario(&self.design);
+        let Ok(plan) = runner::plan(&scenario) else {
+            return Cell::not_tested(incident, seed, Untested::Impossible);
+        };
+        let (run, harms) = simulate(&Arc::new(plan), seed, Level::Totals);
+        let judge = |calm: Option<&Rerun>| {
+            let calm = calm.filter(|_| run.summary.truncated.is_none())?;
+            let impact = Impact::of_last_fault(&scenario, (&run, &harms), calm)?;
+            Some(self.judge(incident, seed, (&run, &harms), &calm.summary, impact))
+        };
+        let duration = incident.timing.duration;
+        let simulate_calm = || {
+            let plan = runner::plan(&with_duration(&self.design, duration)).ok()?;
+            let (Run { summary, .. }, harms) = simulate(&Arc::new(plan), seed, Level::Totals);
+            summary.truncated.is_none().then_some(Rerun { summary, harms })
+        };
+        let cached = self.longer_calms.iter().find(|(other, _)| *other == duration);
+        let cell = match cached.filter(|_| seed == self.seed) {
+            Some(_) if duration == self.plan.duration => judge(Some(&self.calm)),
+            Some((_, calm)) => judge(calm.get_or_init(simulate_calm).as_ref()),
+            None => judge(simulate_calm().as_ref()),
+        };
+        let is_missed = run.summary.truncated.is_none()
+            && !run.summary.faults.last().is_some_and(|fault| fault.is_ever_active());
+        let reason = if is_missed { Untested::Impossible } else { Untested::Truncated };
+        cell.unwrap_or_else(|| Cell::not_tested(incident, seed, reason))
+    }
+
+    fn judge(
+        &self,
+        incident: &Incident,
+        seed: u32,
+        (run, list): (&Run, &HarmList),
+        calm: &Summary,
+        impact: Impact,
+    ) -> Cell {
+        let to_cell_harm = |harm: MeasuredHarm| CellHarm {
+            spreads: !harm.is_unrelated && self.usage.avoids(&harm.victim, &incident.nodes),
+            harm,
+        };
+        let harms: Vec<_> = impact.harms.into_iter().map(to_cell_harm).collect();
+        let sufferings = Suffering::list(&harms, list, incident.timing);
+        let evidence = Evidence {
+            incident,
+            share: share_of_requests(&sufferings, list, incident.timing),
+            sufferings,
+            counts: counted_harms(&harms),
+            broken: BrokenCheck::list(run, calm),
+            persists: harms.iter().any(|it| persists(&it.harm, incident.timing)),
+        };
+        let doubt = (evidence.state() == State::NoHarm).then(|| {
+            let recorded = (&*run.plan, &*run.recording);
+            Untested::after_run(incident, &self.design, recorded, [&run.summary, calm])
+        });
+        if let Some(reason) = doubt.flatten() {
+            return Cell { harms: harms.clone(), ..Cell::not_tested(incident, seed, reason) };
+        }
+        let victims = evidence.sufferings.iter().map(|it| &it.harm.victim);
+        let victims = victims.filter(|victim| matches!(victim, Victim::Requests(_)));
+        let wording = Wording { evidence: &evidence, survey: self };
+        Cell {
+            incident: incident.clone(),
+            seed,
+            state: evidence.state(),
+            untested: None,
+            rank: evidence.rank(),
+            weakness: evidence.weakness(),
+            broken: evidence.broken.iter().map(|check| check.name.clone()).collect(),
+            share: evidence.share,
+            clients: distinct(victims.flat_map(|victim| self.usage.clients(victim, &self.plan))),
+            words: wording.few_words(),
+            statement: wording.statement(),
+            impact: impact.text,
+            subjects: evidence.subjects(),
+            harms: harms.clone(),
+        }
+    }
+
+    /// A further seed on which an incident loses data or breaks a guarantee, although the first seed does not.
+    fn unlucky_seed(&self, cell: &Cell) -> Option<u32> {
+        let incident = &cell.incident;
+        let guarantees = self.plan.goals.iter().map(|(_, goal)| goal);
+        let guarantees: Vec<_> = guarantees
+            .filter(|goal| Declaration::of(goal.id()).is_some_and(Declaration::checks_correctness))
+            .map(Slo::id)
+            .collect();
+        let is_at_risk = |node: &u16| {
+            let traits = &self.plan.shape.traits[usize::from(*node)];
+            (traits.keeps_writes || traits.calls_later || traits.has_protocol)
+                && (!guarantees.is_empty() || self.plan.shape.replicas(*node) > 1)
+        };
+        let is_open = cell.state != State::LosesData
+            && cell.untested.is_none()
+            && incident.key.failure != FailureMode::Slow
+            && lost_data(&self.calm.harms) == 0;
+        if !is_open || !incident.nodes.iter().any(is_at_risk) {
+            return None;
+        }
+        let is_kept = |id: &str| {
+            let mut slos = self.plan.goals.iter().zip(&self.calm().objectives);
+            guarantees.contains(&id)
+                && slos.any(|((name, goal), calm)| {
+                    goal.id() == id && calm.holds != CheckOutcome::No && !cell.broken.contains(name)
+                })
+        };
+        let plan = Arc::new(runner::plan(&incident.scenario(&self.design)).ok()?);
+        let seeds = (1..=further_seeds(self.calm().events)).map(|it| self.seed.wrapping_add(it));
+        seeds.into_iter().find(|seed| {
+            let recording = runner::record(&plan, *seed, Level::Totals);
+            let facts = EvaluationContext::new(&plan, &recording);
+            lost_data(&HarmList::of(&facts)) > 0
+                || evaluation::check(&facts, &is_kept).iter().any(|it| it.holds == CheckOutcome::No)
+        })
+    }
+
+    pub(super) fn names(&self) -> Names<'_> {
+        Names(&self.plan.shape.topology)
+    }
+}
+
+pub(super) fn simulate(plan: &Arc<Plan>, seed: u32, level: Level) -> (Run, HarmList) {
+    let recording = Arc::new(runner::record(plan, seed, level));
+    let facts = EvaluationContext::new(plan, &recording);
+    skip_fault_free_run(&facts);
+    let (summary, harms) = (runner::evaluate(&facts), HarmList::of(&facts));
+    (Run { plan: Arc::clone(plan), recording: Arc::clone(&recording), summary }, harms)
+}
+
+fn lost_data(harms: &HarmList) -> u64 {
+    let flows = harms.flows.iter().filter(|(victim, _)| !matches!(victim, Victim::AsyncCalls(..)));
+    flows.map(|(_, flow)| flow.count(Damage::Lost)).sum()
+}
+
+/// True if a failure or a delay is not over when the run ends.
+fn persists(harm: &MeasuredHarm, timing: Timing) -> bool {
+    harm.values.is_some()
+        && (harm.is_lower_bound || harm.until + END_MARGIN >= timing.duration.as_secs())
+}
+
+/// The harms that the incident adds and that are only counted, the worst first.
+fn counted_harms(harms: &[CellHarm]) -> Vec<&MeasuredHarm> {
+    let harms = harms.iter().map(|it| &it.harm);
+    let all: Vec<_> = harms.filter(|harm| harm.values.is_none() && !harm.is_unrelated).collect();
+    let total = |metric: Option<&str>| {
+        let same = all.iter().filter(|harm| harm.metric.as_deref() == metric);
+        same.map(|harm| harm.count).sum::<u64>()
+    };
+    // A redelivered event is also a duplicate write of its handler.
+    let is_restated = |harm: &MeasuredHarm| {
+        let metric = harm.metric.as_deref();
+        let mut results = Declaration::all().filter(|it| it.restated_metric.is_some());
+        results.any(|it| it.restated_metric == metric && total(Some(it.id)) >= total(metric))
+    };
+    let mut counted: Vec<_> = all.iter().copied().filter(|harm| !is_restated(harm)).collect();
+    sort::by_key(&mut counted, |harm| std::cmp::Reverse((state_of_count(harm), harm.count)));
+    counted
+}

@@ -1,0 +1,288 @@
+//! States the harm of one incident: in a few words for its cell, and in a sentence.
+
+use netsplit_base::unit::Unit;
+use netsplit_scenario::evaluation::harm_list::Victim;
+use netsplit_scenario::results::Damage;
+use netsplit_scenario::scenario::only_instance::Instance;
+use netsplit_scenario::sentence;
+use netsplit_scenario::sentence::{IS, Piece, Quantity, Sentence, verb};
+
+use super::cell::{Evidence, State, state_of_count, state_of_suffering};
+use super::incident::{FailureMode, Incident, Part, SLOWDOWN_FACTOR};
+use super::suffering::{Fate, Suffering};
+use super::survey::Survey;
+use super::untested::Untested;
+use crate::diagnosis::review::MeasuredHarm;
+
+/// The most characters of a cell, so that three fit beside a label in 120 columns.
+const MAX_CELL_WIDTH: usize = 28;
+
+/// The most request types or topics that a sentence names in one clause.
+const MAX_NAMED: usize = 4;
+
+/// The most clauses of a sentence.
+const MAX_CLAUSES: usize = 3;
+
+/// From this ratio on, a harm hits all of its victim's requests.
+const NEARLY_ALL: f64 = 0.9;
+
+/// Up to this many failed requests are counted, since their ratio would be chance.
+const FEW_REQUESTS: f64 = 9.0;
+
+/// How a clause names its victims.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Style {
+    /// "Quote and Book requests stall".
+    Prose,
+    /// "Quote and Book stall".
+    Names,
+    /// "2 types stall".
+    Count,
+}
+
+/// The words for one cell.
+pub(super) struct Wording<'a> {
+    pub(super) evidence: &'a Evidence<'a>,
+    pub(super) survey: &'a Survey,
+}
+
+/// Victims with one fate.
+type Group<'a> = Vec<&'a Suffering<'a>>;
+
+impl Wording<'_> {
+    /// The longest form of the harm that fits into a cell.
+    pub(super) fn few_words(&self) -> String {
+        let [named, counted] = [Style::Names, Style::Count].map(|style| {
+            let clauses = self.clauses(style, &|_| true);
+            clauses.iter().map(Sentence::clause).collect::<Vec<_>>()
+        });
+        let first =
+            |clauses: &[String], count: usize| clauses[..count.min(clauses.len())].join("; ");
+        let forms = [first(&named, 3), first(&named, 2), first(&named, 1), first(&counted, 1)];
+        let mut fitting = forms.iter().filter(|words| words.chars().count() <= MAX_CELL_WIDTH);
+        fitting.next().unwrap_or(&forms[3]).clone()
+    }
+
+    pub(super) fn statement(&self) -> Sentence {
+        let evidence = self.evidence;
+        let spreads = evidence.state() == State::Spreads;
+        let mut clauses =
+            self.clauses(Style::Prose, &|it| !spreads || it.spreads && it.is_severe());
+        clauses.truncate(if spreads { 2 } else { MAX_CLAUSES });
+        let harm = match &clauses[..] {
+            [] => "no request fails, and none is clearly slower".into(),
+            clauses => Sentence::list(clauses, ", and"),
+        };
+        let contrast = spreads.then(|| self.contrast());
+        let lasting = evidence.persists.then(|| {
+            let timing = evidence.incident.timing;
+            let time = Quantity::exact(timing.duration - timing.start - timing.length);
+            sentence!["the design has not recovered", time, "after the failure ends"]
+        });
+        sentence![
+            sentence!["if", condition(evidence.incident), ",", harm, contrast].stop(),
+            lasting
+        ]
+        .stop()
+    }
+
+    /// Says that the victims of a spreading harm do not use the part.
+    fn contrast(&self) -> Sentence {
+        let users: Vec<_> = self.survey.usage.users(&self.evidence.incident.nodes).collect();
+        let too = self.evidence.sufferings.iter().any(|it| !it.spreads && it.is_severe());
+        let too = too.then_some("too");
+        if users.len() > MAX_NAMED || users.contains(&&Victim::Requests(None)) {
+            return sentence![too, ", although they never use it"];
+        }
+        let names: Vec<_> = users.iter().map(|victim| self.name(victim)).collect();
+        let uses = if names.len() == 1 { "uses it" } else { "use it" };
+        sentence![too, ", although only", Sentence::list(&names, "and"), uses]
+    }
+
+    /// The clauses for the counted harms and for the selected victims, the worst first.
+    fn clauses(&self, style: Style, select: &dyn Fn(&Suffering<'_>) -> bool) -> Vec<Sentence> {
+        let evidence = self.evidence;
+        let mut clauses = Vec::new();
+        let mut counted: Vec<(&MeasuredHarm, u64)> = Vec::new();
+        for harm in &evidence.counts {
+            match counted.iter_mut().find(|(other, _)| other.metric == harm.metric) {
+                Some((_, total)) => *total += harm.count,
+                None => counted.push((harm, harm.count)),
+            }
+        }
+        for group in groups(evidence.sufferings.iter().filter(|it| select(it))) {
+            let state = group.iter().map(|it| state_of_suffering(it)).max();
+            clauses.push((state.unwrap_or(State::Slower), self.group_clause(&group, style)));
+        }
+        clauses.extend(
+            counted
+                .iter()
+                .map(|(harm, total)| (state_of_count(harm), count_clause(harm, *total, style))),
+        );
+        let worst = clauses.iter().map(|(state, _)| *state).max();
+        let check = evidence.broken.iter().max_by_key(|check| check.state());
+        if let Some(check) = check.filter(|check| Some(check.state()) > worst) {
+            let name =
+                if style == Style::Count { "a check".to_owned() } else { check.name.clone() };
+            let noun = (style == Style::Prose).then_some("the check");
+            clauses.push((check.state(), sentence![noun, name, "fails"]));
+        }
+        if style == Style::Prose && evidence.state() == State::Spreads {
+            clauses.retain(|(state, _)| *state == State::Spreads);
+        }
+        netsplit_base::sort::by_key(&mut clauses, |(state, _)| std::cmp::Reverse(*state));
+        clauses.into_iter().map(|(_, clause)| clause).collect()
+    }
+
+    fn group_clause(&self, group: &Group<'_>, style: Style) -> Sentence {
+        let (victims, is_plural) = self.victims(group, style);
+        let form = |singular, plural| if is_plural { plural } else { singular };
+        let sum =
+            |value: &dyn Fn(&Suffering<'_>) -> f64| group.iter().map(|it| value(it)).sum::<f64>();
+        let ratio = sum(&|it| extent(it) * it.sent) / sum(&|it| it.sent).max(1.0);
+        let time =
+            group.iter().map(|it| it.brief_length).reduce(|left, right| Some(left?.max(right?)));
+        let time = time.flatten().map(|seconds| sentence!["for", duration(seconds)]);
+        let latency = duration(group.iter().map(|it| it.value()).fold(0.0, f64::max));
+        let is_topic = matches!(group[0].harm.victim, Victim::Topic(_));
+        let (singular, plural) = match group[0].fate {
+            Fate::Fails if sum(&|it| it.hit) < FEW_REQUESTS + 0.5 && ratio < NEARLY_ALL => {
+                let count = sum(&|it| it.hit).round().max(1.0) as u64;
+                return sentence![
+                    Quantity::count(count, "request"),
+                    if count == 1 { "fails" } else { "fail" }
+                ];
+            }
+            Fate::Fails => ("fails", "fail"),
+            Fate::Stalls => ("stalls", "stall"),
+            Fate::FallsBack if style == Style::Prose => ("gets a fallback", "get a fallback"),
+            Fate::FallsBack => ("falls back", "fall back"),
+            Fate::Slows => {
+                let verb = if is_topic { "wait" } else { form("takes", "take") };
+                let percentile = (style == Style::Prose).then_some("at the 99th percentile");
+                return sentence![victims, verb, latency, percentile];
+            }
+        };
+        if ratio < NEARLY_ALL {
+            let victims = (style != Style::Count).then(|| sentence!["of", victims]);
+            return sentence![Quantity::percent(ratio), victims, plural, time];
+        }
+        let all = self.is_everyone(group).then_some("all");
+        sentence![all, victims, form(singular, plural), time]
+    }
+
+    fn is_everyone(&self, group: &Group<'_>) -> bool {
+        let types =
+            self.survey.calm.harms.flows.keys().filter(|it| matches!(it, Victim::Requests(_)));
+        matches!(group[0].harm.victim, Victim::Requests(_)) && group.len() >= types.count()
+    }
+
+    /// The subject of a group's clause, and whether it is plural.
+    fn victims(&self, group: &Group<'_>, style: Style) -> (Sentence, bool) {
+        let names: Vec<_> = group.iter().map(|it| self.name(&it.harm.victim)).collect();
+        let is_named = style != Style::Count && names.len() <= MAX_NAMED;
+        let list = Sentence::list(&names, "and");
+        let has_untyped = group.iter().any(|it| it.harm.victim == Victim::Requests(None));
+        let subject = match (&group[0].harm.victim, style) {
+            (Victim::Topic(_), Style::Prose) if is_named => sentence!["events on", list],
+            (Victim::Topic(_), _) if is_named => sentence![list, "events"],
+            (Victim::Topic(_), _) => "events".into(),
+            _ if self.is_everyone(group) => "requests".into(),
+            (_, Style::Prose) if is_named => sentence![list, "requests"],
+            _ if is_named && has_untyped => sentence![list, "requests"],
+            _ if is_named => return (list, names.len() > 1),
+            (_, Style::Prose) => {
+                sentence!["requests of", Quantity::count(names.len() as u64, "type")]
+            }
+            _ => return (sentence![Quantity::count(names.len() as u64, "type")], names.len() > 1),
+        };
+        (subject, true)
+    }
+
+    /// The name of a request type or topic. Requests without a type go by their only client.
+    fn name(&self, victim: &Victim) -> Sentence {
+        let clients: Vec<_> = self.survey.usage.clients(victim, &self.survey.plan).collect();
+        match (victim, &clients[..]) {
+            (Victim::Requests(Some(name)), _) => sentence![Piece::RequestType(name.clone())],
+            (Victim::Topic(name), _) => sentence![Piece::Topic(name.clone())],
+            (_, [client]) => sentence![self.survey.names().node(usize::from(*client))],
+            _ => "other".into(),
+        }
+    }
+}
+
+/// The fraction of a victim's work that meets its fate, while the harm lasts.
+fn extent(suffering: &Suffering<'_>) -> f64 {
+    match (suffering.fate, suffering.brief_length) {
+        (Fate::Slows, _) | (Fate::Stalls, Some(_)) => 1.0,
+        // The last requests before the repair do not wait long enough to count.
+        (Fate::Stalls, None) if 2.0 * suffering.hit >= suffering.sent => 1.0,
+        (Fate::Stalls, None) => suffering.hit / suffering.sent.max(1.0),
+        (Fate::Fails | Fate::FallsBack, _) => suffering.value(),
+    }
+}
+
+/// Joins the victims whose clauses would differ only in their names.
+fn groups<'a>(sufferings: impl Iterator<Item = &'a Suffering<'a>>) -> Vec<Group<'a>> {
+    let key = |it: &Suffering<'_>| {
+        (it.fate, matches!(it.harm.victim, Victim::Topic(_)), extent(it) >= NEARLY_ALL)
+    };
+    let mut groups: Vec<Group<'a>> = Vec::new();
+    for suffering in sufferings {
+        match groups.iter_mut().find(|group| key(group[0]) == key(suffering)) {
+            Some(group) => group.push(suffering),
+            None => groups.push(vec![suffering]),
+        }
+    }
+    groups
+}
+
+/// A time with two digits, which is all that one run shows.
+fn duration(seconds: f64) -> Quantity {
+    let scale = [0.01, 0.1, 1.0, 10.0].into_iter().find(|limit| seconds < *limit);
+    let scale = scale.map_or(1.0, |limit| 100.0 / limit);
+    Quantity::trimmed(Unit::Seconds, (seconds * scale).round() / scale)
+}
+
+fn count_clause(harm: &MeasuredHarm, total: u64, style: Style) -> Sentence {
+    let is_prose = style == Style::Prose;
+    let (noun, fate) = match (harm.damage, &harm.victim) {
+        (_, Victim::AsyncCalls(..)) => ("async call", "lost"),
+        _ if harm.metric.as_deref() == Some("rows_untold") => ("row", "never published"),
+        (Damage::Lost, Victim::Topic(_)) => ("event", "lost"),
+        (Damage::Lost, _) => (if is_prose { "acknowledged write" } else { "write" }, "lost"),
+        (Damage::DeadLettered, _) => ("event", "dead-lettered"),
+        (Damage::Duplicated, Victim::Topic(_)) => ("event", "processed twice"),
+        (Damage::Duplicated, _) => ("write", "executed twice"),
+        (Damage::Refused, _) => ("connection", "refused"),
+        (Damage::Stale, _) => ("read", "stale"),
+        (Damage::Reordered, _) => ("event", "out of order"),
+        (Damage::Failed | Damage::Fallback | Damage::Slow, _) => ("request", "harmed"),
+    };
+    let verb = is_prose.then_some(if total == 1 { "is" } else { "are" });
+    sentence![Quantity::count(total, noun), verb, fate]
+}
+
+/// The incident as a clause, such as "the leader of Orders DB hangs".
+pub(super) fn condition(incident: &Incident) -> Sentence {
+    let name = &incident.name;
+    let instance = incident.instance().map(|instance| match instance {
+        Instance::Replica => "one instance of",
+        Instance::Leader => "the leader of",
+    });
+    match (incident.key.failure, &incident.key.part) {
+        (FailureMode::Crash, Part::Node(_)) => {
+            sentence![instance, name, verb("crashes", "crashed")]
+        }
+        (FailureMode::Crash, _) => sentence![name, IS, "down"],
+        (FailureMode::Hang, _) => sentence![instance, name, verb("hangs", "hung")],
+        (FailureMode::Slow, _) => sentence![name, IS, format!("{SLOWDOWN_FACTOR} times slower")],
+        (FailureMode::Errors, _) => sentence![name, verb("returns", "returned"), "errors"],
+        (FailureMode::Outage, _) => sentence!["all instances of", name, "crash"],
+    }
+}
+
+pub(super) fn not_tested(incident: &Incident, reason: Untested) -> Sentence {
+    let opening = sentence!["it is unknown what happens if", condition(incident)].stop();
+    sentence![opening, reason.advice().trim_end_matches('.')].stop()
+}
