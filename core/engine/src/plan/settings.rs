@@ -125,6 +125,8 @@ pub enum Load {
     Open {
         /// The rate over time.
         curve: RateCurve,
+        /// The time range of the spike in `curve`.
+        spike: Option<(Instant, Instant)>,
         /// True for Poisson arrivals, false for evenly spaced ones.
         poisson: bool,
         /// Number of returning users; 0 if each request comes from a new user.

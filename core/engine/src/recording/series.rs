@@ -45,6 +45,8 @@ pub struct RouteSeries {
     pub window: RouteWindow,
     /// Number of attempts in the whole run that were neither retries nor caused by one.
     pub originals: u64,
+    /// Number of asynchronous calls that the callee finished after they had timed out. Excluded from the recording's digest (hash).
+    pub finished_late: u64,
     /// The number of attempts with each outcome over the whole run, in the order of [`Outcome::ALL`].
     pub outcomes: [u64; Outcome::ALL.len()],
 }

@@ -22,7 +22,7 @@ pub struct TypeTotals {
     pub fallbacks: u64,
     /// The measured requests that are in flight at the end.
     pub unfinished: Vec<ClientRequest>,
-    /// The `(completions, successes)` in each time bin, including requests outside the measurement window.
+    /// The `(completions, successes)` of the requests that arrived in each time bin, including requests outside the measurement window.
     pub ended: Vec<(u64, u64)>,
 }
 
@@ -60,9 +60,9 @@ pub struct RequestTotals {
     pub types: Vec<TypeTotals>,
     /// The number of arrivals in each bin.
     pub offered: Vec<u64>,
-    /// The number of requests that completed with a fallback response in each bin.
+    /// The number of requests that got a fallback response, by the bin of their arrival.
     pub fallbacks: Vec<u64>,
-    /// The latencies of the requests that completed in each bin.
+    /// The latencies of the requests, by the bin of their arrival. An unfinished request counts with its age.
     pub latencies: Vec<LatencySet>,
     /// The request counts for each second of the measurement window.
     pub seconds: Vec<Second>,
@@ -171,7 +171,7 @@ impl RequestTotals {
     pub(super) fn count_completion(&mut self, request: &ClientRequest, kind: RequestKind) {
         let latency = request.completed - request.arrived;
         let is_success = request.is_success();
-        let bin = self.bin_of(request.completed);
+        let bin = self.bin_of(request.arrived);
         let is_measured = self.is_measured(request.arrived);
         let type_totals = &mut self.types[usize::from(kind.0)];
         let client = usize::from(request.client);
@@ -216,6 +216,8 @@ impl RequestTotals {
         end: Instant,
     ) {
         if self.is_measured(request.arrived) {
+            let bin = self.bin_of(request.arrived);
+            self.latencies[bin].push(end - request.arrived);
             self.types[usize::from(kind.0)].unfinished.push(*request);
         }
         if self.is_closed[usize::from(request.client)] && request.arrived < self.window.1 {

@@ -1,4 +1,4 @@
-//! The one list of harms that users care about, by request type and topic. The Impact words it, and a fix is judged by it.
+//! The one list of harms that users care about, by request type and topic. Two runs are judged by it.
 //!
 //! A metric joins the list by declaring its [`Damage`] in `results`. Its occurrences are the parts of its [`Harm`].
 
@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::backlog::async_routes;
 use super::harms::has_failed;
+use super::stores::races::Races;
 use crate::cause::{Harm, Part};
 use crate::node_kinds::topics;
 use crate::results::{Damage, Declaration, counted_verdict};
@@ -54,7 +55,7 @@ pub struct Occurrence {
 /// One harm to one victim.
 #[derive(Clone, Debug)]
 pub struct VictimHarm {
-    /// The id of the metric that counts it; `None` for failed `async` calls.
+    /// The id of the metric that counts it; `None` for failed `async` calls and overwritten updates.
     pub metric: Option<&'static str>,
     /// What happens to the work.
     pub damage: Damage,
@@ -67,7 +68,7 @@ pub struct VictimHarm {
 /// The work of one victim, and its harms. Slowness is relative, so it is left to the reader of `work`.
 #[derive(Clone, Debug, Default)]
 pub struct Flow {
-    /// The requests or events of the whole run, by their start.
+    /// The requests or events of the whole run.
     pub work: Vec<Work>,
     /// The harms that occur at least once.
     pub harms: Vec<VictimHarm>,
@@ -113,6 +114,7 @@ impl HarmList {
             }
         }
         list.add_async_calls(facts);
+        list.add_blind_writes(facts);
         list
     }
 
@@ -186,7 +188,7 @@ impl HarmList {
         }
     }
 
-    /// Adds the calls that failed for good although no request waited for them.
+    /// Adds the calls that failed for good although no request waited for them. A callee may finish a call that has timed out.
     fn add_async_calls(&mut self, facts: &EvaluationContext<'_>) {
         let shape = &facts.plan.shape;
         for route in async_routes(facts.plan) {
@@ -194,13 +196,28 @@ impl HarmList {
             let failures = Outcome::ALL.into_iter().filter(|outcome| outcome.is_failure());
             let failures: u64 = failures.map(|outcome| series.outcomes[outcome as usize]).sum();
             let attempts: u64 = series.attempts.iter().copied().map(u64::from).sum();
-            let count = failures.saturating_sub(attempts.saturating_sub(series.originals));
+            let retries = attempts.saturating_sub(series.originals);
+            let count = failures.saturating_sub(retries + series.finished_late);
             let ends = &shape.routes[usize::from(route)];
             let [from, to] = [ends.from, ends.to]
                 .map(|node| shape.topology.nodes[usize::from(node)].name.clone());
             let harm =
                 VictimHarm { metric: None, damage: Damage::Lost, count, occurrences: Vec::new() };
             self.add(Victim::AsyncCalls(from, to), harm);
+        }
+    }
+
+    fn add_blind_writes(&mut self, facts: &EvaluationContext<'_>) {
+        let mut by_type: SortedMap<usize, Vec<Occurrence>> = SortedMap::new();
+        for &(node, id) in &facts.get::<Races>().blind_writes {
+            let request = &facts.recording.operations[id as usize];
+            let occurrence = Occurrence { from: request.arrived, to: request.completed, node };
+            by_type.entry(type_number(facts, id as usize)).or_default().push(occurrence);
+        }
+        for (number, occurrences) in by_type {
+            let (damage, count) = (Damage::Overwrites, occurrences.len() as u64);
+            let harm = VictimHarm { metric: None, damage, count, occurrences };
+            self.add(requests_of_type(facts.plan, number), harm);
         }
     }
 

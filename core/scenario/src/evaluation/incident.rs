@@ -136,7 +136,7 @@ pub fn may_cost_more(facts: &EvaluationContext<'_>) -> bool {
     let last_second = facts.window().1.0.saturating_sub(SECOND);
     let first_bin = TimeAxis::of(facts.recording).bin_of(Instant(last_second));
     let overdue = facts.get::<MeasuredRequests>().overdue_ages.len() as u64;
-    let failures = ends.failures().skip(first_bin).sum::<u64>() + overdue;
+    let failures = ends.failures().skip(first_bin).sum::<u64>().max(overdue);
     let before_faults = facts.get::<Totals>().0.before_faults;
     let expected_failures = checked_ratio(before_faults.failures, before_faults.requests)
         .unwrap_or(0.0)

@@ -1,7 +1,7 @@
 //! The time series of single metrics, by request type and topic. Each line is named by its metric's id, so that an SLO finds its own.
 //!
-//! Only a user's design has them. A request's latency counts when it is sent, so that a line has no gap while every request waits.
-//! An event's latency counts when it is processed. Unfinished work lasts until the end of the run.
+//! Only a user's design has them. A request or event counts when it is sent, so that a line has no gap while all work waits.
+//! Unfinished work lasts until the end of the run.
 
 use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::Line;
@@ -151,7 +151,7 @@ fn event_latency(facts: &EvaluationContext<'_>, metric: &str, topic: Option<&str
     let deliveries = topics::delivery_times(facts, topic).into_iter();
     let times = deliveries.filter_map(|(from, to)| {
         let to = to?.min(facts.recording.end);
-        Some((to, to.since(from)))
+        Some((from, to.since(from)))
     });
     sliding_latency(facts, times.collect(), percentile(metric.trim_start_matches("event_")))
 }
@@ -181,7 +181,7 @@ fn goodput(facts: &EvaluationContext<'_>, _: &str, name: Option<&str>) -> Vec<f6
     let time_axis = TimeAxis::of(facts.recording);
     let successes =
         requests(facts, name).filter(|request| request.outcome == Some(Outcome::Success));
-    time_axis.rates(&time_axis.count(successes.map(|request| request.completed)))
+    time_axis.rates(&time_axis.count(successes.map(|request| request.arrived)))
 }
 
 /// No line, unless a request gets a fallback or an SLO limits them.

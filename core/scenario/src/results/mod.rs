@@ -73,6 +73,8 @@ pub enum Damage {
     Slow,
     /// It is accepted, and then gone.
     Lost,
+    /// Its write replaces an update that it has not read: a lost update, if the write depends on the read.
+    Overwrites,
     /// It ends in the dead-letter queue.
     DeadLettered,
     /// It is executed more than once.

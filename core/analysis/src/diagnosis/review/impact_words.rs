@@ -411,6 +411,11 @@ fn counted_words(harm: &MeasuredHarm) -> (&'static str, &'static str, &'static s
             ("event", "is processed twice", "are processed twice")
         }
         (Damage::Duplicated, ..) => ("duplicate write", "is executed", "are executed"),
+        (Damage::Overwrites, ..) => (
+            "write",
+            "overwrites an update that it never read",
+            "overwrite an update that they never read",
+        ),
         (Damage::Refused, ..) => ("connection", "is refused", "are refused"),
         (Damage::Stale, ..) => ("read", "returns stale data", "return stale data"),
         (Damage::Reordered, ..) => {

@@ -368,6 +368,11 @@ impl Recorder {
         node.wasted += if is_awaited { 0 } else { u128::from(work.0) };
     }
 
+    /// Counts an asynchronous call that its callee has finished after the timeout.
+    pub(crate) fn finished_late(&mut self, route: u16) {
+        self.recording.routes[usize::from(route)].finished_late += 1;
+    }
+
     /// True if the client request has completed, or if the recorder does not hold a request with this id.
     pub(crate) fn has_ended(&self, request: u32) -> bool {
         self.request(request).is_none_or(|request| request.outcome.is_some())

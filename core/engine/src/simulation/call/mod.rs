@@ -372,9 +372,16 @@ impl Simulation {
 
     /// Ends a call and passes its result, or a fallback, to the caller.
     fn finish_call(&mut self, id: CallId, outcome: Outcome, value: u32) {
+        let may_finish_late = outcome == Outcome::Timeout
+            && self.calls.has_async_steps
+            && self.recorder.keeps_all()
+            && self.calls.is_detached(id, &self.tasks);
         let Some(call) = self.remove_call(id, outcome) else {
             return;
         };
+        if may_finish_late {
+            self.calls.timed_out.insert(id, call.route);
+        }
         if !self.saga_steps.is_empty() {
             self.saga_steps.note_outcome(id, outcome);
         }

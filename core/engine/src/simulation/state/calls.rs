@@ -39,6 +39,8 @@ pub(crate) struct Calls {
     undelivered_results: VecDeque<OutboundResult>,
     /// The lineage (retry identity) of each ended call whose request may still arrive. It is kept here because it does not fit in a packet.
     ended_lineages: SortedMap<CallId, RandomKey>,
+    /// The route of each asynchronous call that has timed out, while its callee may still finish the work.
+    pub(crate) timed_out: SortedMap<CallId, u16>,
     /// The connections that each task holds between its calls, with their routes. A crash leaves stale entries, which are never read.
     pub(crate) held_connections: SecondaryMap<TaskId, Vec<(u16, Permits)>>,
     pub(crate) write_ordinals: WriteOrdinals,
@@ -67,6 +69,7 @@ impl Calls {
             }),
             undelivered_results: VecDeque::new(),
             ended_lineages: SortedMap::new(),
+            timed_out: SortedMap::new(),
             may_repeat: plan.settings.iter().any(|settings| settings.may_repeat()),
             may_duplicate: profiles.any(|profile| profile.duplicate > 0.0),
         }

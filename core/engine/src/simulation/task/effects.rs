@@ -22,6 +22,15 @@ impl Simulation {
         }
     }
 
+    /// Records a successful task, if its asynchronous caller has timed out.
+    pub(super) fn record_late_finish(&mut self, task: &Task) {
+        if !self.calls.timed_out.is_empty()
+            && let Some(route) = self.calls.timed_out.remove(&task.request.call)
+        {
+            self.recorder.finished_late(route);
+        }
+    }
+
     /// Records a successful task, if it is a plain write at a store.
     pub(super) fn record_applied_write(&mut self, task: &Task) {
         let store = self.processes[task.process].node;

@@ -175,6 +175,7 @@ impl Simulation {
         }
         if outcome.is_success() {
             self.record_handled_event(&task);
+            self.record_late_finish(&task);
             if !self.shape.topics.is_empty() {
                 self.record_applied_write(&task);
             }

@@ -7,7 +7,7 @@ use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext};
 use netsplit_engine::plan::sliders::injected_faults;
-use netsplit_engine::plan::{Plan, PlannedFault};
+use netsplit_engine::plan::{Load, Plan};
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
 
@@ -29,36 +29,53 @@ const CUSUM_DRIFT: f64 = 2.0;
 /// The CUSUM alarm threshold, before correcting for run length. Background errors reach it in fewer than one run in a thousand.
 const ALARM_THRESHOLD: f64 = 6.0;
 
-/// The faults of a run, taken together.
+/// The faults and load spikes of a run, taken together.
 struct Disruption {
-    /// When the first fault begins.
+    /// When the first one begins.
     start: Instant,
-    /// When a fault last begins or ends within the run. A system must recover from a permanent fault while it lasts.
+    /// When one last begins or ends within the run. A system must recover from a permanent fault while it lasts.
     last_change: Instant,
-    /// True if a fault is due to end after the run.
+    /// True if one is due to end after the run.
     outlasts_run: bool,
+    has_spike: bool,
 }
 
 impl Disruption {
     fn of(plan: &Plan) -> Option<Self> {
         let end = Instant::ZERO + plan.duration;
-        let takes_effect = |fault: &&PlannedFault| fault.does_something() && fault.from < end;
-        let faults = || injected_faults(plan).filter(takes_effect);
-        let last_change = |fault: &PlannedFault| if fault.to < end { fault.to } else { fault.from };
+        let faults = injected_faults(plan).filter(|fault| fault.does_something());
+        let spikes = spikes(plan);
+        let all = faults.map(|fault| (fault.from, fault.to)).chain(spikes.iter().copied());
+        let ranges: Vec<_> = all.filter(|(from, _)| *from < end).collect();
+        let last_change = |&(from, to): &(Instant, Instant)| if to < end { to } else { from };
         Some(Self {
-            start: faults().map(|fault| fault.from).min()?,
-            last_change: faults().map(last_change).max()?,
-            outlasts_run: faults().any(|fault| (end..Instant::NEVER).contains(&fault.to)),
+            start: ranges.iter().map(|(from, _)| *from).min()?,
+            last_change: ranges.iter().map(last_change).max()?,
+            outlasts_run: ranges.iter().any(|(_, to)| (end..Instant::NEVER).contains(to)),
+            has_spike: spikes.iter().any(|(from, _)| *from < end),
         })
     }
 }
 
-/// True if a fault other than a `set` occurs, and the measurement window extends past the last fault's end (its start, for a permanent fault).
+/// The time ranges of the load spikes.
+fn spikes(plan: &Plan) -> Vec<(Instant, Instant)> {
+    let loads = plan.settings[0].nodes.iter().filter_map(|node| node.workload.as_ref());
+    let spikes = loads.filter_map(|workload| match &workload.load {
+        Load::Open { spike, .. } => *spike,
+        Load::Closed { .. } => None,
+    });
+    spikes.collect()
+}
+
+/// True if a spike or a fault other than a `set` occurs, and the measurement window extends past the end of the last (its start, for a permanent fault).
 pub(super) fn is_observable(plan: &Plan) -> bool {
-    injected_faults(plan).any(|fault| fault.effect.is_some() && fault.does_something())
-        && Disruption::of(plan).is_some_and(|faults| {
-            !faults.outlasts_run && faults.last_change + MIN_OBSERVATION_TIME <= plan.window.1
-        })
+    let has_fault =
+        injected_faults(plan).any(|fault| fault.effect.is_some() && fault.does_something());
+    Disruption::of(plan).is_some_and(|faults| {
+        (has_fault || faults.has_spike && !plan.source.is_lab)
+            && !faults.outlasts_run
+            && faults.last_change + MIN_OBSERVATION_TIME <= plan.window.1
+    })
 }
 
 /// Whether a run has recovered by its end.
@@ -105,9 +122,10 @@ struct Baseline {
 }
 
 impl Baseline {
-    /// Takes the fault-free run in the same time if an SLO asks for it, or else the time before the first fault.
+    /// Takes the fault-free run in the same time if an SLO asks for it, or else the time before the first fault. A spike is part of that run too.
     fn of(facts: &EvaluationContext<'_>, faults: &Disruption) -> Self {
         if (facts.plan.wants("recovers") || facts.plan.wants("recovery"))
+            && !faults.has_spike
             && let Some(rerun) = &facts.get::<FaultFreeRun>().0
         {
             let requests = requests_between(&rerun.facts(), faults.last_change..Instant::NEVER);
@@ -124,7 +142,9 @@ impl Baseline {
 impl Derived for Recovery {
     fn of(facts: &EvaluationContext<'_>) -> Self {
         let Some(faults) = Disruption::of(facts.plan) else {
-            return Self::Unknown("Nothing to check: this run has no faults to recover from.");
+            return Self::Unknown(
+                "Nothing to check: this run has no faults or spikes to recover from.",
+            );
         };
         if faults.last_change + MIN_OBSERVATION_TIME > facts.window().1 {
             return Self::Unknown(

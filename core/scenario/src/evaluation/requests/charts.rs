@@ -1,4 +1,4 @@
-//! Charts of requests, threads and attempts. A request is counted when it completes.
+//! Charts of requests, threads and attempts. A request is counted when it is sent, so that an outage shows while requests hang.
 
 use netsplit_base::summary::Line;
 use netsplit_base::time::Span;
@@ -12,6 +12,7 @@ use netsplit_engine::recording::ProcessBin;
 use netsplit_engine::recording::latency_set::LatencySet;
 use netsplit_engine::recording::totals::TypeTotals;
 
+use crate::evaluation::harms::has_failed;
 use crate::evaluation::{replica_counts, totals};
 
 use super::counts::Totals;
@@ -93,20 +94,25 @@ fn latency_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     vec![Line::new("p50", p50_values), Line::new("p99", p99_values)]
 }
 
-/// Counts by bin of the requests that ended, and of those that succeeded.
+/// Counts of the requests that ended or are overdue, and of those that succeeded, by the bin in which they were sent.
 pub(in crate::evaluation) struct CompletionCounts {
     pub(in crate::evaluation) completed: Vec<u64>,
     successes: Vec<u64>,
 }
 
 impl CompletionCounts {
-    pub(super) fn new(types: &[TypeTotals]) -> Self {
+    pub(super) fn new(facts: &EvaluationContext<'_>, types: &[TypeTotals]) -> Self {
         let bins = types.first().map_or(0, |totals| totals.ended.len());
         let mut all = vec![0; bins];
         let mut successes = vec![0; bins];
         for (bin, ended) in types.iter().flat_map(|totals| totals.ended.iter().enumerate()) {
             all[bin] += ended.0;
             successes[bin] += ended.1;
+        }
+        let time_axis = TimeAxis::of(facts.recording);
+        let unfinished = types.iter().flat_map(|totals| &totals.unfinished);
+        for request in unfinished.filter(|request| has_failed(facts, request)) {
+            all[time_axis.bin_of(request.arrived)] += 1;
         }
         Self { completed: all, successes }
     }
@@ -124,11 +130,11 @@ impl CompletionCounts {
 
 impl Derived for CompletionCounts {
     fn of(facts: &EvaluationContext<'_>) -> Self {
-        Self::new(&facts.get::<Totals>().0.types)
+        Self::new(facts, &facts.get::<Totals>().0.types)
     }
 }
 
-/// Rates of offered requests by arrival time, and of each outcome by completion time. As in goodput, a fallback is not a success.
+/// Rates of offered requests, and of each outcome. As in goodput, a fallback is not a success.
 fn request_rates(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let time_axis = TimeAxis::of(facts.recording);
     let offered = &facts.get::<Totals>().0.offered;

@@ -87,6 +87,7 @@ pub fn metrics(facts: &EvaluationContext<'_>) -> Vec<Metric> {
 pub(super) fn availability_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let totals = facts.get::<Totals>();
     let types = totals.0.types[1..].chunks(1);
-    let line = |(name, totals)| Line::new(name, CompletionCounts::new(totals).availability(facts));
+    let line =
+        |(name, totals)| Line::new(name, CompletionCounts::new(facts, totals).availability(facts));
     facts.plan.request_types.iter().zip(types).map(line).collect()
 }

@@ -28,14 +28,18 @@ use crate::stores::is_acknowledged_write;
 /// A message for each kind of race that a run has.
 pub(in crate::evaluation) struct Races {
     pub(in crate::evaluation) lost_updates: Option<String>,
+    /// The store and the request of each write that replaced an update which it had not read.
+    pub(in crate::evaluation) blind_writes: SortedSet<(u16, u32)>,
     pub(in crate::evaluation) early_events: Option<String>,
 }
 
 impl Derived for Races {
     fn of(facts: &EvaluationContext<'_>) -> Self {
         let requests = ByRequest::of(facts);
+        let blind_writes = blind_writes(facts, &requests);
         Self {
-            lost_updates: lost_updates(facts, &requests),
+            lost_updates: lost_updates(facts, &blind_writes),
+            blind_writes,
             early_events: early_events(facts, &requests),
         }
     }
@@ -99,8 +103,10 @@ fn overwrites(facts: &EvaluationContext<'_>, store: u16) -> bool {
     has_registers(facts, store.into()) && mode.is_none_or(|it| it.conflicts != Conflicts::Siblings)
 }
 
-fn lost_updates(facts: &EvaluationContext<'_>, requests: &ByRequest) -> Option<String> {
-    requests.0.iter().next()?;
+fn blind_writes(facts: &EvaluationContext<'_>, requests: &ByRequest) -> SortedSet<(u16, u32)> {
+    if requests.0.is_empty() {
+        return SortedSet::new();
+    }
     let mut writes: Vec<_> =
         store_accesses(facts).filter(|it| is_acknowledged_write(&it.call)).collect();
     sort::by_key(&mut writes, |it| (it.call.store, it.call.key, it.call.completed));
@@ -129,7 +135,11 @@ fn lost_updates(facts: &EvaluationContext<'_>, requests: &ByRequest) -> Option<S
             }
         }
     }
-    let (store, count) = worst(&races)?;
+    races
+}
+
+fn lost_updates(facts: &EvaluationContext<'_>, races: &SortedSet<(u16, u32)>) -> Option<String> {
+    let (store, count) = worst(races)?;
     Some(format!(
         "Possible lost updates: {} read a value from {}, and overwrote it after another request had changed it. If the write depends on that read, make it `{{ compare_and_set: {} }}`; otherwise remove the read, or move it after the write.",
         counted(count, "request"),

@@ -1,6 +1,7 @@
 //! Validates and plans a client.
 
 use netsplit_base::params::{Issue, Issues, Money, Path, Rate, unknown};
+use netsplit_base::time::Instant;
 use netsplit_base::topology::Subtitle;
 use netsplit_engine::plan::{
     Capabilities, Load, MixSettings, NodeSettings, TypeSettings, WorkloadSettings,
@@ -152,6 +153,10 @@ fn check_rate_curve(workload: &Workload, path: &Path, issues: &mut Issues) {
 fn resolve_load(workload: &Workload) -> Load {
     match workload {
         Workload::Open(open) => Load::Open {
+            spike: open
+                .spike
+                .as_ref()
+                .map(|it| (Instant::ZERO + it.at, Instant::ZERO + it.at + it.lasts)),
             curve: rate_curve(open),
             poisson: open.arrivals == Arrivals::Poisson,
             users: open.users.unwrap_or_default(),

@@ -13,4 +13,4 @@ pub(crate) mod rows;
 
 pub(super) use observer::DUAL_WRITES;
 pub(crate) use outbox_delay::outbox_backlog;
-pub(super) use outbox_delay::{excluded_delay_note, outboxes_flushed_at};
+pub(super) use outbox_delay::{OutboxPeriods, outboxes_flushed_at};

@@ -23,7 +23,7 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
     better: Polarity::Lower,
     shown: DisplayPriority::First,
     line: None,
-    text: "Outbox delay (p99): the time from a request's first database commit until a broker stored the request's event, for commits in the measurement window. If an event never leaves the outbox, its outbox delay is measured until the run ends. The delivery latency from the broker to the subscriber is reported separately, as the metric `event_p99`.",
+    text: "Outbox delay (p99): the time from a request's first database commit until a broker stored the request's event, for commits in the measurement window. If an event never leaves the outbox, its outbox delay is measured until the run ends. The metric `event_p99` includes this delay.",
     applies: |plan| outboxes(plan).next().is_some(),
     measure: p99,
     note: no_note,
@@ -34,18 +34,11 @@ fn p99(facts: &EvaluationContext<'_>) -> Option<f64> {
     let end = censoring_time(facts);
     let periods = facts.get::<OutboxPeriods>();
     let measured_periods =
-        periods.0.iter().filter(|&&(entered_at, _)| (from..to).contains(&entered_at));
+        periods.0.values().filter(|&&(entered_at, _)| (from..to).contains(&entered_at));
     let mut delays: Vec<Span> =
         measured_periods.map(|&(entered_at, left_at)| left_at.min(end) - entered_at).collect();
     let [delay] = quantiles(&mut delays, [0.99]);
     delay.map(Span::as_secs)
-}
-
-/// The note for latency metrics that start when a broker stores an event, and so exclude the outbox delay.
-pub(in crate::node_kinds) fn excluded_delay_note(facts: &EvaluationContext<'_>) -> Option<String> {
-    outboxes(facts.plan).next()?;
-    let delay = Unit::Seconds.print(p99(facts)?);
-    Some(format!("This excludes the time in the outbox, which is {delay} at p99 (`outbox_p99`)."))
 }
 
 /// The time by which all events that were in an outbox at time `at` had been published, or `None` if some event never was.
@@ -54,14 +47,16 @@ pub(in crate::node_kinds) fn outboxes_flushed_at(
     at: Instant,
 ) -> Option<Instant> {
     let periods = facts.get::<OutboxPeriods>();
-    let earlier_periods = periods.0.iter().filter(|(entered_at, _)| *entered_at <= at);
+    let earlier_periods = periods.0.values().filter(|(entered_at, _)| *entered_at <= at);
     let flushed_at = earlier_periods.fold(at, |latest, (_, left_at)| latest.max(*left_at));
     (flushed_at != Instant::NEVER).then_some(flushed_at)
 }
 
-/// The times at which each event entered and left an outbox. The second time is [`Instant::NEVER`] if the event is still there. Commits that were lost
+/// By topic and request: the times at which an event entered and left an outbox. The second time is [`Instant::NEVER`] if the event is still there. Commits that were lost
 /// before their event was published are omitted.
-struct OutboxPeriods(Vec<(Instant, Instant)>);
+pub(in crate::node_kinds) struct OutboxPeriods(
+    pub(in crate::node_kinds) SortedMap<(RequestKind, u32), (Instant, Instant)>,
+);
 
 impl Derived for OutboxPeriods {
     fn of(facts: &EvaluationContext<'_>) -> Self {
@@ -79,7 +74,7 @@ pub(crate) fn outbox_backlog(facts: &EvaluationContext<'_>) -> Vec<f64> {
         return Vec::new();
     }
     let mut changes = vec![0; course.bins()];
-    for (entered_at, left_at) in &periods.0 {
+    for (entered_at, left_at) in periods.0.values() {
         changes[course.bin_of(*entered_at)] += 1;
         changes[course.bin_of(*left_at)] -= i64::from(*left_at != Instant::NEVER);
     }
@@ -90,7 +85,7 @@ fn outbox_periods(
     facts: &EvaluationContext<'_>,
     node: &NodeShape,
     topic: RequestKind,
-) -> Vec<(Instant, Instant)> {
+) -> Vec<((RequestKind, u32), (Instant, Instant))> {
     let recording = facts.recording;
     let mut commits: SortedMap<u32, (Instant, Option<Instant>)> = SortedMap::new();
     for observation in &recording.observations {
@@ -113,7 +108,7 @@ fn outbox_periods(
     }
     let period = |(request, (committed_at, published_at)): (u32, (Instant, Option<Instant>))| {
         let pending = recording.unfinished.has(request).then_some(Instant::NEVER);
-        Some((committed_at, published_at.or(pending)?))
+        Some(((topic, request), (committed_at, published_at.or(pending)?)))
     };
     commits.into_iter().filter_map(period).collect()
 }

@@ -15,7 +15,6 @@ use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 use super::transforms::{event_counts_by_request, transforms};
 use crate::censoring::censoring_time;
 use crate::node_kinds::broker::plan::Settings;
-use crate::node_kinds::table::excluded_delay_note;
 
 pub(super) const METRICS: [MetricDefinition; 3] = [
     MetricDefinition {
@@ -31,7 +30,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
             let [p99] = quantiles(&mut chain_durations(facts), [0.99]);
             p99.map(Span::as_secs)
         },
-        note: excluded_delay_note,
+        note: no_note,
     },
     MetricDefinition {
         id: "chain_mean",
@@ -43,7 +42,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         text: "The mean time from a request's first event until subscribers had processed every event that the request caused.",
         applies: has_several_deliveries,
         measure: |facts| mean(&chain_durations(facts)),
-        note: excluded_delay_note,
+        note: no_note,
     },
     MetricDefinition {
         id: "published_twice",
@@ -80,7 +79,7 @@ fn chain_durations(facts: &EvaluationContext<'_>) -> Vec<Span> {
     for history in &facts.get::<DeliveryHistories>().0 {
         let (_, chain_end) = chains
             .entry(history.request)
-            .or_insert((history.published_at, Some(history.published_at)));
+            .or_insert((history.created_at, Some(history.published_at)));
         *chain_end = chain_end
             .zip(finished_at(history))
             .map(|(chain_end, finished_at)| chain_end.max(finished_at));

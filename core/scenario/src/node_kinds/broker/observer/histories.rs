@@ -11,6 +11,7 @@ use netsplit_machines::events::EventChange;
 use super::backlog::{self, PendingState};
 use super::republished::{self, Republication};
 use crate::node_kinds::broker::plan::Settings;
+use crate::node_kinds::table::OutboxPeriods;
 
 /// The delivery history of one event to one subscriber.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -22,6 +23,8 @@ pub(super) struct DeliveryHistory {
     pub(super) key: u32,
     /// The route to the subscriber.
     pub(super) route: u16,
+    /// When its row entered an outbox, or else when it was published.
+    pub(super) created_at: Instant,
     pub(super) published_at: Instant,
     /// Time of the first delivery.
     pub(super) first_delivered_at: Option<Instant>,
@@ -98,7 +101,12 @@ impl Derived for DeliveryHistories {
                 builder.record_change(observation, event, change, key);
             }
         }
+        let outbox_periods = facts.get::<OutboxPeriods>();
         for history in &mut builder.histories {
+            let period = outbox_periods.0.get(&(history.event.topic(), history.request));
+            if let Some((entered_at, _)) = period.filter(|it| it.1 == history.published_at) {
+                history.created_at = *entered_at;
+            }
             if is_being_delivered(facts, history) {
                 history.final_change = None;
             } else if history.outcome() == DeliveryOutcome::Pending
@@ -238,6 +246,7 @@ impl HistoryBuilder<'_> {
             request,
             key,
             route: *to,
+            created_at: published_at,
             published_at,
             first_delivered_at: None,
             delivery_count: 0,

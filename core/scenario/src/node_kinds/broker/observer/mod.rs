@@ -33,7 +33,7 @@ pub(in crate::node_kinds) use chains::expected_events;
 pub(crate) use histories::pending_predicate;
 use histories::{DeliveryHistories, DeliveryHistory};
 
-use crate::node_kinds::table::{excluded_delay_note, outboxes_flushed_at};
+use crate::node_kinds::table::outboxes_flushed_at;
 
 /// The observer of event delivery.
 pub(in crate::node_kinds) const EVENTS: Observer = Observer {
@@ -75,10 +75,10 @@ const METRICS: [MetricDefinition; 8] = [
         better: Polarity::Lower,
         shown: DisplayPriority::First,
         line: Some(("backlog", "all")),
-        text: "The 99th percentile of the time from a broker storing an event until a subscriber processed it. If an event is still waiting to be processed when the run ends, its latency is the time that it has waited so far. Lost and dead-lettered events are excluded from event latency. Event latency excludes the time that an event waits in an outbox, which the metric `outbox_p99` reports.",
+        text: "The 99th percentile of the time from a broker or an outbox storing an event until a subscriber processed it. If an event is still waiting to be processed when the run ends, its latency is the time that it has waited so far. Lost and dead-lettered events are excluded from event latency.",
         applies: has_brokers,
         measure: |facts| topics::value(facts, "event_p99", None),
-        note: excluded_delay_note,
+        note: no_note,
     },
     MetricDefinition {
         id: "event_mean",
@@ -87,7 +87,7 @@ const METRICS: [MetricDefinition; 8] = [
         better: Polarity::Lower,
         shown: DisplayPriority::Later,
         line: Some(("backlog", "all")),
-        text: "The mean time from a broker storing an event until a subscriber processed it. Event latency excludes the time that an event waits in an outbox.",
+        text: "The mean time from a broker or an outbox storing an event until a subscriber processed it.",
         applies: has_brokers,
         measure: |facts| topics::value(facts, "event_mean", None),
         note: no_note,

@@ -12,6 +12,7 @@ use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 use super::{METRICS, longest_backlog};
 use crate::censoring::censoring_time;
 use crate::node_kinds::broker::plan::Settings;
+use crate::node_kinds::table::OutboxPeriods;
 use crate::scenario::phrase::scope_title;
 
 /// One subscriber's subscription to a topic.
@@ -59,10 +60,8 @@ pub(crate) fn value(facts: &EvaluationContext<'_>, id: &str, topic: Option<&str>
             Some(histories.iter().filter(|history| is_counted(history)).count() as f64)
         };
         match id {
-            "event_p99" => {
-                quantiles(&mut latencies(facts, histories), [0.99])[0].map(Span::as_secs)
-            }
-            "event_mean" => mean(&latencies(facts, histories)),
+            "event_p99" => quantiles(&mut latencies(facts, topic), [0.99])[0].map(Span::as_secs),
+            "event_mean" => mean(&latencies(facts, topic)),
             "backlog" => Some(longest_backlog(histories).0 as f64),
             "events_lost" => count(|history| matches!(history.outcome(), DeliveryOutcome::Lost(_))),
             "dead_letters" => count(DeliveryHistory::is_dead_letter),
@@ -91,14 +90,24 @@ pub(crate) fn metric(facts: &EvaluationContext<'_>, id: &str) -> Option<Metric> 
     })
 }
 
-/// The publication time of each delivery of one topic or of all, and the time when it was handled: never if it is pending, and `None` if it was dropped.
+/// The creation time of each delivery of one topic or of all, and the time when it was handled: never if it is pending, and `None` if it was dropped.
+///
+/// An event that is still in an outbox is pending.
 pub(crate) fn delivery_times(
     facts: &EvaluationContext<'_>,
     topic: Option<&str>,
 ) -> Vec<(Instant, Option<Instant>)> {
-    let times =
-        |history: &DeliveryHistory| (history.published_at, handled_at(history, Instant::NEVER));
-    with_histories(facts, topic, &|histories| histories.iter().map(times).collect())
+    let times = |history: &DeliveryHistory| (history.created_at, handled_at(history));
+    let mut all: Vec<_> =
+        with_histories(facts, topic, &|histories| histories.iter().map(times).collect());
+    for ((kind, _), (entered_at, left_at)) in &facts.get::<OutboxPeriods>().0 {
+        if *left_at == Instant::NEVER
+            && topic.is_none_or(|topic| facts.plan.shape.topic_name(*kind) == topic)
+        {
+            all.push((*entered_at, Some(Instant::NEVER)));
+        }
+    }
+    all
 }
 
 /// The consumer lag of one topic or of all, at each sample point.
@@ -116,18 +125,21 @@ pub(crate) fn backlog_levels(facts: &EvaluationContext<'_>, topic: Option<&str>)
     })
 }
 
-fn handled_at(history: &DeliveryHistory, if_pending: Instant) -> Option<Instant> {
+fn handled_at(history: &DeliveryHistory) -> Option<Instant> {
     match history.outcome() {
         DeliveryOutcome::Handled => history.handled_at[0],
-        DeliveryOutcome::Pending => Some(if_pending),
+        DeliveryOutcome::Pending => Some(Instant::NEVER),
         DeliveryOutcome::DeadLettered | DeliveryOutcome::Lost(_) => None,
     }
 }
 
 /// The latency of each event in the measurement window. For a pending event, it is measured up to the end of the run.
-fn latencies(facts: &EvaluationContext<'_>, histories: &[DeliveryHistory]) -> Vec<Span> {
+fn latencies(facts: &EvaluationContext<'_>, topic: Option<&str>) -> Vec<Span> {
     let (from, to) = facts.window();
     let end = censoring_time(facts);
-    let measured = histories.iter().filter(|history| (from..to).contains(&history.published_at));
-    measured.filter_map(|history| Some(handled_at(history, end)? - history.published_at)).collect()
+    let latency = |(created_at, handled_at): (Instant, Option<Instant>)| {
+        let handled_at = handled_at.filter(|_| (from..to).contains(&created_at))?;
+        Some(if handled_at == Instant::NEVER { end } else { handled_at } - created_at)
+    };
+    delivery_times(facts, topic).into_iter().filter_map(latency).collect()
 }
