@@ -108,6 +108,7 @@ fn impact_json(impact: &Impact) -> Value {
         if let Some([value, usual]) = harm.values {
             fields["value"] = value.into();
             fields["usual"] = usual.into();
+            fields["sent"] = json!([harm.from, harm.until]);
         }
         fields
     };

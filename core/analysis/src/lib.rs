@@ -6,6 +6,7 @@
 //! | [`views`] | data for timelines, space-time diagrams and latency breakdowns |
 //! | `diagnosis` | the trigger, cause and fix of a failure; [`guidance`] and [`views`] export its public items |
 //! | [`weak_points`] | the table of what each failure of each part does to a design |
+//! | [`judge`] | the harms and gains between two runs |
 //! | [`guidance`] | the design advisor and the questionnaire (`core/analysis/guide.json`) |
 //! | [`validation`] | comparisons with published figures (`core/analysis/references`) |
 //!
@@ -39,6 +40,7 @@ pub mod distinct;
 
 pub mod experiment;
 pub mod guidance;
+pub mod judge;
 pub mod validation;
 pub mod views;
 pub mod weak_points;

@@ -163,6 +163,125 @@ fn a_failed_async_call_is_lost_work() {
 }
 
 #[test]
+fn an_async_call_that_is_finished_after_its_timeout_is_not_lost() {
+    let mut scenario =
+        design(&json!([{ "async": ["target"] }]), &service(&json!([{ "work": "10ms" }])));
+    scenario["calls"] = json!({ "app->target": { "timeout": "100ms" } });
+    scenario["faults"] = json!([{ "fault": "slow", "target": "target", "factor": 30, "at": "2s", "duration": "3s" }]);
+    assert!(text(&scenario).contains("That does no harm"), "{}", text(&scenario));
+}
+
+#[test]
+fn an_impact_outlasts_the_gaps_between_sparse_requests() {
+    let mut scenario = design(&json!([{ "work": "3s" }]), &json!({ "kind": "store" }));
+    scenario["duration"] = json!("120s");
+    scenario["nodes"]["app"]["concurrency"] = json!(1);
+    scenario["workload"]["users"]["rate"] = json!("0.25/s");
+    scenario["faults"] =
+        json!([{ "fault": "pause", "target": "app", "at": "10s", "duration": "15s" }]);
+    // Each request, 4 s after the last, makes up for 1 s of the 15 s.
+    let until = impact(&scenario).expect("there is an incident").harms[0].until;
+    assert!((55.0..75.0).contains(&until), "{until}");
+}
+
+#[test]
+fn a_slower_median_is_a_harm_although_the_tail_stays() {
+    let branches = json!([
+        { "weight": 9, "do": [{ "call": "target" }] },
+        { "weight": 1, "do": [{ "wait": "1s" }] },
+    ]);
+    let mut scenario =
+        design(&json!([{ "branch": branches }]), &service(&json!([{ "work": "100ms" }])));
+    scenario["faults"] =
+        json!([{ "fault": "slow", "target": "target", "factor": 3, "at": "2s", "duration": "5s" }]);
+    let text = text(&scenario);
+    assert!(text.contains("the p50 latency rises from 104 ms to 304 ms"), "{text}");
+}
+
+#[test]
+fn overwritten_updates_count_without_an_slo() {
+    let steps = json!([{ "read": "target" }, { "work": "80ms" }, { "call": "target" }]);
+    let mut scenario = design(&steps, &json!({ "kind": "store" }));
+    scenario["workload"]["users"]["mix"]["keys"] = json!(1);
+    // Requests arrive every 50 ms, so each but the first has read before its predecessor writes.
+    let harms = impact(&scenario).expect("updates are lost").harms;
+    assert!(harms[0].damage == Damage::Overwrites && harms[0].count > 190, "{harms:?}");
+}
+
+#[test]
+fn a_chart_shows_an_outage_while_its_requests_hang() {
+    let pause = json!({ "fault": "pause", "target": "app", "at": "2s", "duration": "7s" });
+    let mut scenario = shop(&pause);
+    scenario["calls"] = json!({ "users->app": { "timeout": "4s" } });
+    let summary = labs::run(&document(&scenario), 1).summary;
+    let chart = summary.charts.iter().find(|chart| chart.id == "availability").expect("charted");
+    let values = &chart.lines[0].values;
+    // Requests sent from 2 to 5 s time out, from 6 to 9 s.
+    assert_eq!([0.45, 0.75].map(|at| values[(at * values.len() as f64) as usize]), [0.0, 1.0]);
+}
+
+#[test]
+fn a_design_can_fail_to_recover_from_a_spike() {
+    let outcomes = [1, 3].map(|attempts| {
+        let mut scenario = design(&json!([{ "work": "30ms" }]), &json!({ "kind": "store" }));
+        scenario["duration"] = json!("25s");
+        scenario["nodes"]["app"]["concurrency"] = json!(1);
+        scenario["calls"] =
+            json!({ "users->app": { "timeout": "300ms", "retry": { "attempts": attempts } } });
+        scenario["workload"]["users"]["spike"] =
+            json!({ "at": "5s", "duration": "1s", "rate": "80/s" });
+        scenario["slos"] = json!(["recovers"]);
+        format!("{:?}", labs::run(&document(&scenario), 1).summary.objectives[0].holds)
+    });
+    // The capacity is 33 /s: above the 20 requests a second, and below their 60 attempts.
+    assert_eq!(outcomes, ["Yes", "No"]);
+}
+
+/// Checks each ratio against the requests that were sent in the time that its sentence names.
+#[test]
+fn every_stated_ratio_holds_for_its_time_range() {
+    let mut checked = 0;
+    for seed in 1..=24_u32 {
+        let pick =
+            |salt: u32, count: u32| ((seed * 31 + salt).wrapping_mul(0x9E37_79B9) >> 16) % count;
+        let fault = |at: u32, salt: u32| {
+            let kind = ["crash", "pause"][pick(salt, 2) as usize];
+            let duration = format!("{}ms", 300 + 450 * pick(salt + 1, 8));
+            json!({ "fault": kind, "target": "target/1", "at": format!("{at}s"), "duration": duration })
+        };
+        let mut scenario = shop(&fault(2, 0));
+        scenario["duration"] = json!("16s");
+        scenario["faults"] = [fault(2, 0), fault(9, 2)][..=seed as usize % 2].into();
+        scenario["nodes"]["target"]["replicas"] = json!(2);
+        scenario["workload"]["users"]["arrivals"] = json!("poisson");
+        scenario["calls"] =
+            json!({ "app->target": { "timeout": format!("{}ms", 100 << (seed % 5)) } });
+        let run = labs::run(&document(&scenario), seed);
+        let impact = Diagnosis::minimal(&run, seed).review.impact.expect("there is an incident");
+        let text = impact.text.to_string();
+        let Some((before, after)) = text.split_once(" % of Order requests") else { continue };
+        let stated: f64 =
+            before.rsplit(' ').next().and_then(|it| it.parse().ok()).expect("a ratio");
+        let words: Vec<_> = after.split(' ').filter_map(|word| word.parse::<f64>().ok()).collect();
+        let ranges = if after.starts_with(" sent from") {
+            vec![(words[0], words[1])]
+        } else {
+            assert!(before.contains("Meanwhile"), "{text}");
+            run.summary.faults.iter().map(|fault| (fault.from, fault.to)).collect()
+        };
+        let requests = run.recording.operations.iter().filter(|request| {
+            let is_in = |(from, to): &(f64, f64)| (*from..*to).contains(&request.arrived.as_secs());
+            request.kind.mutates() && ranges.iter().any(is_in)
+        });
+        let failures = requests.clone().filter(|request| !request.is_success()).count();
+        let actual = 100.0 * failures as f64 / requests.count() as f64;
+        assert!((stated - actual).abs() <= 0.5, "seed {seed}: {actual} in {text}");
+        checked += 1;
+    }
+    assert!(checked >= 12, "{checked}");
+}
+
+#[test]
 fn a_healthy_design_and_a_lab_have_no_impact() {
     assert_eq!(impact(&broker_design(json!({}), &json!([{ "work": "1ms" }]))), None);
     let lab = labs::run(&presets::first().document(), 1);

@@ -24,7 +24,7 @@ use netsplit_scenario::results::Declaration;
 use netsplit_scenario::runner::{self, Run, measured_objective, objective_of};
 use serde::{Deserialize, Serialize};
 
-use crate::diagnosis::MAX_SEEDS;
+use crate::judge::seeds::MAX_SEEDS;
 
 /// The events of all further seeds. A larger run still gets one. Every machine thus gives the same answer.
 const EVENT_BUDGET: u64 = 3_000_000;

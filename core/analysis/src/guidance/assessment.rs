@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::advisor::{self, Advice};
 use super::difference::{Difference, FixTrial};
-use super::effect::{MeasuredEffect, RegressionSeverity};
+use super::regressions::{MeasuredEffect, RegressionSeverity};
 use super::simulator::Simulator;
 
 /// The rating of a proposed change, from simulating the scenario with and without it. Variants are ordered from best to worst.
@@ -70,17 +70,12 @@ impl Assessment {
                 let warning = format!("the measurement is inconclusive: {doubt}");
                 (Rating::Inconclusive, Some(warning))
             }
-            (RegressionSeverity::Overhead | RegressionSeverity::Loss, _)
-                if effect.benefit_score > 0.0 =>
-            {
+            (RegressionSeverity::Loss, _) if effect.benefit_score > 0.0 => {
                 (Rating::TradeOff, Some(format!("it is a trade-off: {regressions}")))
             }
-            (
-                RegressionSeverity::Overhead
-                | RegressionSeverity::Loss
-                | RegressionSeverity::Objective,
-                _,
-            ) => (Rating::Harmful, Some(format!("it causes a regression: {regressions}"))),
+            (RegressionSeverity::Loss | RegressionSeverity::Objective, _) => {
+                (Rating::Harmful, Some(format!("it causes a regression: {regressions}")))
+            }
         };
         Self {
             advice: advice.clone(),

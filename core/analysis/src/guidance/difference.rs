@@ -1,6 +1,6 @@
 //! Measures a fix on paired seeds: first on the scenario as written, then with a fault that exposes the mistake.
 //!
-//! [`super::effect`] decides which differences are significant.
+//! [`crate::judge`] decides which differences are significant.
 
 use netsplit_base::params::Issues;
 use netsplit_base::time::Span;
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::advisor::Advice;
-use super::effect::MeasuredEffect;
+use super::regressions::MeasuredEffect;
 use crate::experiment::seeds::Design;
 
 /// A design before and after a fix, optionally with the same fault added to both.

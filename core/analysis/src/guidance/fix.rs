@@ -8,7 +8,7 @@ use netsplit_scenario::scenario::Document;
 
 use super::advisor::{self, Advice};
 use super::assessment::{Assessment, assess, ranked};
-use super::effect::MeasuredEffect;
+use super::regressions::MeasuredEffect;
 use super::simulator::Simulator;
 use crate::diagnosis::failure::{Failure, diagnose};
 

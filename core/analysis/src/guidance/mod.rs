@@ -7,11 +7,11 @@ pub mod advisor;
 pub(crate) mod assessment;
 mod design;
 mod difference;
-pub(crate) mod effect;
 mod fix;
 pub mod guide;
 mod measurements;
 mod needs;
+pub(crate) mod regressions;
 pub(crate) mod simulator;
 pub(crate) mod stress;
 

@@ -21,6 +21,7 @@ use super::measurements::Measurements;
 use crate::experiment;
 use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{PlannedRun, RunKey, RunStore};
+use crate::judge::{Judgement, Periods, judge, readings};
 use netsplit_scenario::runner;
 
 /// Planning takes about as long as this many events, and one more for each byte of the scenario.
@@ -85,6 +86,15 @@ impl Run {
     /// The harms that users care about, by request type and topic.
     pub(crate) fn harms(&self) -> &HarmList {
         &self.measurements.harms
+    }
+
+    /// What is worse and better than in `before`, for the work of the measurement window.
+    pub(crate) fn against(&self, before: &Self) -> Judgement {
+        let [before, after] = [before, self].map(|run| {
+            let window = Periods(vec![run.plan.window]);
+            readings((&run.plan, run.harms()), &|_| &window)
+        });
+        judge(&before, &after)
     }
 
     /// The value of a metric, or 0 if it has none.

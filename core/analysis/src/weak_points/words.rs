@@ -254,6 +254,7 @@ fn count_clause(harm: &MeasuredHarm, total: u64, style: Style) -> Sentence {
         (Damage::DeadLettered, _) => ("event", "dead-lettered"),
         (Damage::Duplicated, Victim::Topic(_)) => ("event", "processed twice"),
         (Damage::Duplicated, _) => ("write", "executed twice"),
+        (Damage::Overwrites, _) => ("update", "overwritten"),
         (Damage::Refused, _) => ("connection", "refused"),
         (Damage::Stale, _) => ("read", "stale"),
         (Damage::Reordered, _) => ("event", "out of order"),

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::conditions::{control_paths, is_within, sets};
-use super::uncapitalize;
+use netsplit_analysis::judge::uncapitalize;
 
 const ON: &str = "on";
 const OFF: &str = "off";

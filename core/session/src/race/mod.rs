@@ -12,14 +12,3 @@ pub mod split;
 #[cfg(test)]
 mod tests;
 pub mod trade_off;
-
-/// Lowers the first letter of a label for use inside a sentence, unless its first word is an acronym or a single letter.
-fn uncapitalize(label: &str) -> String {
-    let mut letters = label.chars();
-    match (letters.next(), letters.as_str()) {
-        (Some(first), rest) if rest.starts_with(char::is_lowercase) => {
-            format!("{}{rest}", first.to_ascii_lowercase())
-        }
-        _ => label.to_owned(),
-    }
-}

@@ -1,6 +1,7 @@
 //! Chooses the metrics that best distinguish the designs in a race (a side-by-side comparison).
 
 use netsplit_analysis::distinct::distinct;
+use netsplit_analysis::judge::{Grade, Measure};
 use netsplit_base::summary::{Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_scenario::cause::Family;
@@ -19,12 +20,6 @@ pub(super) const GENERAL_METRICS: [&str; 6] =
 /// The metrics of what a protocol leaves behind and its alternative does not, each with its words.
 pub(super) const PROTOCOL_PRICES: [(&str, &str); 2] =
     [("in_doubt", "transactions in doubt"), ("money_in_transit", "money in transit")];
-
-/// The smallest gap between ratios that is worth showing: half a percentage point.
-const MIN_RATIO_GAP: f64 = 0.005;
-
-/// The smallest gap for other metrics, relative to the larger value.
-const MIN_RELATIVE_GAP: f64 = 0.1;
 
 /// The ids of the metrics that every side shows: the first that differs, and then the other side of the trade-off. That is the price of each side's
 /// protocol, or else a metric that another side wins, or else one of another family.
@@ -86,7 +81,7 @@ fn differing_metrics<'a>(summaries: &[&'a Summary], preferred: &[String]) -> Vec
     differing.collect()
 }
 
-/// True if the metric differs between the runs by more than the minimum gap. False if any run lacks the metric.
+/// True if the metric clearly differs between the runs. False if any run lacks the metric.
 fn differs_noticeably(metric: &Metric, summaries: &[&Summary]) -> bool {
     let (mut min, mut max) = (f64::INFINITY, f64::NEG_INFINITY);
     for summary in summaries {
@@ -95,14 +90,12 @@ fn differs_noticeably(metric: &Metric, summaries: &[&Summary]) -> bool {
         };
         (min, max) = (min.min(value), max.max(value));
     }
-    is_noticeable(metric.unit, min, max)
+    differs_clearly(metric, [min, max])
 }
 
-/// True if two values differ by more than the minimum gap.
-pub fn is_noticeable(unit: Unit, a: f64, b: f64) -> bool {
-    let min_gap =
-        if unit == Unit::Share { MIN_RATIO_GAP } else { MIN_RELATIVE_GAP * a.max(b).abs() };
-    (a - b).abs() > min_gap
+/// True if the judge finds a clear difference between two values of a metric.
+pub fn differs_clearly(metric: &Metric, values: [f64; 2]) -> bool {
+    Measure::of(metric).delta(values).is_some_and(|delta| delta.grade >= Grade::Clear)
 }
 
 #[cfg(test)]

@@ -1,27 +1,25 @@
-//! The statement of a race: what each side wins, with correctness first.
+//! The statement of a race: what each side wins, in the judge's order.
 //!
-//! A side wins a result if it beats every other side by a noticeable gap, and the 95 % confidence interval of the paired difference excludes zero.
+//! A side wins a result if the judge finds it significantly better than every other side.
 
-use netsplit_analysis::diagnosis::MAX_SEEDS;
 use netsplit_analysis::distinct::distinct;
-use netsplit_analysis::experiment::lower_bounds::LowerBounds;
-use netsplit_analysis::experiment::seeds::{self, Estimate, PairedComparison, RunResults};
+use netsplit_analysis::experiment::seeds::{self, Estimate, RunResults};
+use netsplit_analysis::judge::Concern;
+use netsplit_analysis::judge::seeds::{MAX_SEEDS, gains};
 use netsplit_base::params::Issues;
 use netsplit_base::result_names::{COMPARISON_SIGNS, result_id};
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Polarity};
-use netsplit_base::unit::Unit;
 use netsplit_scenario::cause::{Family, Harm};
 use netsplit_scenario::censoring::value_text;
 use netsplit_scenario::evaluation;
 use netsplit_scenario::evaluation::accounting::is_accounting;
-use netsplit_scenario::results::Declaration;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
-use super::numbers::{GENERAL_METRICS, PROTOCOL_PRICES, is_noticeable};
-use super::uncapitalize;
+use super::numbers::{GENERAL_METRICS, PROTOCOL_PRICES};
 use crate::session::Documents;
+use netsplit_analysis::judge::uncapitalize;
 
 /// The events that the page spends on one statement, unless [`MIN_SEEDS`] need more.
 const EVENT_BUDGET: u64 = 1_500_000;
@@ -114,10 +112,6 @@ struct Score {
     price: Option<Point>,
 }
 
-fn is_about_correctness(point: &Point) -> bool {
-    Declaration::of(&point.id).is_some_and(Declaration::checks_correctness)
-}
-
 fn outcome(run: &RunResults, check: &str) -> Option<CheckOutcome> {
     run.holds.iter().find(|(name, _)| name == check).map(|(_, outcome)| *outcome)
 }
@@ -159,7 +153,7 @@ impl Contest<'_> {
         let mut scores: Vec<_> = (0..self.runs.len()).map(score).collect();
         sort::by_key(&mut scores, |score| {
             let has_headline = score.wins.iter().any(|win| Some(&win.id) == self.preferred.first());
-            (!score.points().any(is_about_correctness), !has_headline)
+            (score.points().map(|point| Concern::of(&point.id)).min(), !has_headline)
         });
         let sentences = |max_wins| -> Vec<_> {
             scores.iter().filter_map(|score| score.sentence(max_wins)).collect()
@@ -196,18 +190,23 @@ impl Contest<'_> {
                 points.push(Point { id: verdict.id.to_owned(), words: uncapitalize(verdict.name) });
             }
         }
-        let tables: Vec<_> =
-            self.rivals(side).map(|rival| seeds::compare(rival, contender)).collect();
+        let gains: Vec<_> = self.rivals(side).map(|rival| gains(rival, contender)).collect();
         for id in self.candidate_metrics(&contender[0]) {
-            let beats_all = self.rivals(side).zip(&tables).all(|(rival, table)| {
-                table.iter().any(|row| row.id == id && self.beats(contender, rival, row))
+            let beats_all = self.rivals(side).zip(&gains).all(|(rival, gains)| {
+                (gains.contains(&id) || self.decides_slo(contender, rival, id))
+                    && self.agrees_with_screen(contender, rival, id)
             });
             let is_shown = !self.is_on_screen || self.preferred.iter().any(|shown| shown == id);
-            if beats_all && (is_shown || points.is_empty() || Family::of(id).is_about_data()) {
+            // A tile speaks for its family, so the sentence uses no other metric of it.
+            let has_tile = |tile: &String| {
+                Family::of(tile) == Family::of(id) && Family::of(id) != Family::Other
+            };
+            let is_news = Concern::of(id) < Concern::Latency || points.is_empty();
+            if beats_all && (is_shown || is_news && !self.preferred.iter().any(has_tile)) {
                 points.extend(self.metric_point(side, id, is_shown));
             }
         }
-        sort::by_key(&mut points, |point| !is_about_correctness(point));
+        sort::by_key(&mut points, |point| Concern::of(&point.id));
         let mut wins: Vec<Point> = Vec::new();
         for point in points {
             let family = Family::of(&point.id);
@@ -254,35 +253,24 @@ impl Contest<'_> {
             && (!self.is_on_screen || leads[0] > 0.0)
     }
 
-    /// True if `contender`, which is B in `row`, is clearly better. A small gap counts if it halves the failures or the wrong data, or decides an SLO.
-    fn beats(
-        &self,
-        contender: &[RunResults],
-        rival: &[RunResults],
-        row: &PairedComparison,
-    ) -> bool {
-        let is_gain = |change: f64| match row.better {
-            Polarity::Higher => change > 0.0,
-            Polarity::Lower => change < 0.0,
-            Polarity::Neither => false,
-        };
-        let decides_slo = contender[0].holds.iter().any(|(slo, _)| {
-            limited_metric(slo, &contender[0]) == Some(&row.id)
+    /// True if an SLO on the metric passes more often for `contender`, however small the gap.
+    fn decides_slo(&self, contender: &[RunResults], rival: &[RunResults], id: &str) -> bool {
+        contender[0].holds.iter().any(|(slo, _)| {
+            limited_metric(slo, &contender[0]) == Some(id)
                 && self.passes_more(contender, rival, slo)
-        });
-        let halves_harm = match Harm::of(&row.id) {
-            Some(Harm::Failures) if row.unit == Unit::Share && row.better == Polarity::Higher => {
-                2.0 * (1.0 - row.b.mean) < 1.0 - row.a.mean
-            }
-            _ => Family::of(&row.id).is_about_data() && 2.0 * row.b.mean < row.a.mean,
-        };
-        let first_values = contender[0].value(&row.id).zip(rival[0].value(&row.id));
-        row.difference.is_clear()
-            && is_gain(row.difference.mean)
-            && !LowerBounds::of(&row.id, [rival, contender]).hides_difference(row)
-            && (is_noticeable(row.unit, row.a.mean, row.b.mean) || decides_slo || halves_harm)
-            && (!self.is_on_screen
-                || first_values.is_some_and(|(contender, rival)| is_gain(contender - rival)))
+        })
+    }
+
+    /// False if the runs that the reader sees do not show `contender` ahead.
+    fn agrees_with_screen(&self, contender: &[RunResults], rival: &[RunResults], id: &str) -> bool {
+        let metric = contender[0].metrics.iter().find(|metric| metric.id == id);
+        let is_ahead =
+            metric.zip(rival[0].value(id)).is_some_and(|(metric, rival)| match metric.better {
+                Polarity::Higher => metric.value > Some(rival),
+                Polarity::Lower => metric.value.is_some_and(|value| value < rival),
+                Polarity::Neither => false,
+            });
+        !self.is_on_screen || is_ahead
     }
 
     /// A check that this side always fails although no single rival wins it, or else the price of the side's protocol.

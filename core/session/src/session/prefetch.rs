@@ -6,8 +6,8 @@
 
 use std::collections::VecDeque;
 
-use netsplit_analysis::diagnosis::MAX_SEEDS;
 use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunKey, RunStore, StoredRun, View};
+use netsplit_analysis::judge::seeds::MAX_SEEDS;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 

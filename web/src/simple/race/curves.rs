@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Kind;
 use netsplit_base::summary::{Metric, Polarity};
-use netsplit_session::race::numbers::is_noticeable;
+use netsplit_session::race::numbers::differs_clearly;
 use netsplit_session::session::scale::Scale;
 use yew::prelude::*;
 
@@ -26,7 +26,7 @@ fn overtaking(metric: &Metric, series: &[Series]) -> Option<(usize, f64)> {
     let mut leads = Vec::new();
     for (at, a) in first {
         let (_, b) = second.iter().find(|(other, _)| other.total_cmp(at).is_eq())?;
-        if is_noticeable(metric.unit, *a, *b) {
+        if differs_clearly(metric, [*a, *b]) {
             leads.push((usize::from((b > a) == (metric.better == Polarity::Higher)), *at));
         }
     }

@@ -40,16 +40,18 @@ pub(super) fn best(
     None
 }
 
-/// False also for a change that passes on every seed: the search has rejected it for another reason.
+/// It must gain more than it costs. False also for a change that passes on every seed: the search has rejected it for another reason.
 fn helps_on_every_seed(trials: &Trials<'_>, target: &Target<'_>, candidate: &Candidate) -> bool {
-    let Some([before, _]) = trials.run_if_sound(candidate) else {
+    let Some([before, after]) = trials.run_if_sound(candidate) else {
         return false;
     };
+    let pairs = before.runs.iter().zip(&after.runs);
+    let net_gain: f64 = pairs.map(|(old, new)| new.against(old).net_gain()).sum();
     let mut still_fails = false;
     let helps = before.runs.iter().all(|run| {
         let gap = trials.clean_gap(target, candidate, Trial::as_written(run.seed));
         still_fails |= gap > Some(0.0);
         gap.is_some_and(|gap| gap <= 0.0 || gap < target.gap(run))
     });
-    helps && still_fails
+    helps && still_fails && net_gain >= 0.0
 }

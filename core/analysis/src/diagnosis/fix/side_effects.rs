@@ -1,4 +1,6 @@
-//! Compares a run of a changed design with the unchanged one: the harms that no fix may add, and the costs that it has to name.
+//! Words the judgement of a changed design against the unchanged one: the harms that no fix may add, and the costs that it has to name.
+
+use std::sync::Arc;
 
 use netsplit_base::summary::{Metric, Polarity};
 use netsplit_base::unit::Unit;
@@ -8,26 +10,13 @@ use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::{Names, Quantity, Sentence};
 
 use super::cures::{part_noun, topic_noun};
+use crate::distinct::distinct;
 use crate::guidance::simulator::{Run, Sample};
-
-/// On any seed but the printed one, damage that the design already has may vary by this factor.
-const SEED_NOISE: f64 = 1.2;
+use crate::judge::{Concern, Delta, Grade, Measure};
 
 /// A call is flooded by more than this multiple of its attempts, plus a few.
 const MAX_TRAFFIC_FACTOR: f64 = 3.0;
 const TRAFFIC_SLACK: f64 = 20.0;
-
-/// A ratio is clearly worse by this much on every seed, or by twice as much on the first.
-const CLEAR_RATIO_LOSS: f64 = 0.005;
-
-/// A time or a count is clearly worse by this factor on every seed.
-const CLEAR_GROWTH_FACTOR: f64 = 1.25;
-
-/// A latency that rises by fewer seconds than this is no cost.
-const NOTICEABLE_DELAY: f64 = 0.01;
-
-/// Smaller relative increases of a call's attempts, and of the monthly cost, are no cost.
-const CLEAR_GROWTH: f64 = 0.05;
 
 /// A reason to reject a change that meets its target.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -55,31 +44,35 @@ impl Objection {
 }
 
 /// Objects if `after` loses, duplicates or dead-letters more work than `before`, or floods a call. `may_dead_letter` excuses poison events.
+///
+/// The run whose numbers are printed must not have even one more occurrence.
 pub(super) fn added_harm(
     before: &Run,
     after: &Run,
     may_dead_letter: bool,
     is_printed: bool,
 ) -> Option<Objection> {
-    let noise = if is_printed { 1.0 } else { SEED_NOISE };
-    let damage = Declaration::all().find_map(|result| {
-        let damage = result.damage.filter(|damage| match damage {
-            Damage::Lost | Damage::Duplicated => true,
-            Damage::DeadLettered => !may_dead_letter,
-            _ => false,
-        })?;
-        (after.metric_or_zero(result.id) > noise * before.metric_or_zero(result.id))
-            .then_some(Objection::Damages(Some(result.id), damage))
+    let is_barred = |damage: &Damage| match damage {
+        Damage::Lost | Damage::Duplicated => true,
+        Damage::DeadLettered => !may_dead_letter,
+        _ => false,
+    };
+    let printed = Declaration::all().filter(|_| is_printed).find_map(|result| {
+        (after.metric_or_zero(result.id) > before.metric_or_zero(result.id))
+            .then_some(Objection::Damages(Some(result.id), result.damage.filter(is_barred)?))
     });
+    let judged = || {
+        let harms = after.against(before).at_least(Grade::Serious).harms;
+        harms.into_iter().find_map(|Delta { measure, .. }| {
+            let result = measure.metric.as_deref().and_then(Declaration::of);
+            Some(Objection::Damages(result.map(|it| it.id), measure.damage.filter(is_barred)?))
+        })
+    };
     // A system that recovers from a collapse makes more calls because it serves more requests.
     let growth = after.metric_or_zero("goodput") / before.metric_or_zero("goodput");
     let factor = MAX_TRAFFIC_FACTOR.max(1.5 * growth);
     let floods = attempts(before, after).any(|(old, new)| new > factor * old + TRAFFIC_SLACK);
-    // Failed `async` calls are in the list of harms, but have no metric.
-    let [old, new] = [before, after].map(|run| run.harms().count(Damage::Lost) as f64);
-    damage
-        .or((new > noise * old).then_some(Objection::Damages(None, Damage::Lost)))
-        .or(floods.then_some(Objection::Floods))
+    printed.or_else(judged).or(floods.then_some(Objection::Floods))
 }
 
 /// The attempts of each call that both runs have.
@@ -92,9 +85,9 @@ fn attempts<'a>(before: &'a Run, after: &'a Run) -> impl Iterator<Item = (f64, f
 
 /// A sentence on the added machines, and on each result that gets clearly worse. The numbers are those of the first seed.
 pub(super) fn costs(before: &Sample, after: &Sample) -> Vec<Sentence> {
-    let mut harms: Vec<_> = Declaration::all().filter(|result| result.damage.is_some()).collect();
-    harms.sort_by_key(|result| result.damage);
-    let declines = harms.into_iter().filter_map(|result| decline(result, before, after));
+    let harms = lasting_harms(before, after);
+    let ids = distinct(harms.iter().filter_map(|harm| harm.measure.metric.as_deref()));
+    let declines = ids.into_iter().filter_map(|id| decline(id, &harms, before, after));
     let mut costs: Vec<_> = machines(before, after).into_iter().chain(declines).collect();
     if costs.is_empty() {
         costs.extend(extra_load(before, after));
@@ -110,89 +103,71 @@ fn machines(before: &Sample, after: &Sample) -> Option<Sentence> {
         });
         counts.sum::<usize>()
     });
-    let growth = after.runs[0].metric_or_zero("cost") / before.runs[0].metric_or_zero("cost") - 1.0;
+    let growth = after.runs[0].metric_or_zero("cost") / before.runs[0].metric_or_zero("cost");
     match new.saturating_sub(old) {
-        0 => (growth.is_finite() && growth >= CLEAR_GROWTH).then(|| {
-            let percent = Quantity::with_unit(&format!("{:.0}", 100.0 * growth), "%");
-            sentence!["the machines cost", percent, "more"]
-        }),
+        0 => Some(sentence!["the machines cost", percent_more(growth)?]),
         1 => Some("one more instance".into()),
         count => Some(sentence![Quantity::number(count as f64), "more instances"]),
     }
 }
 
-/// The decline of a result for each request type or topic that suffers it, or else for all.
-fn decline(result: &Declaration, before: &Sample, after: &Sample) -> Option<Sentence> {
-    let total = after.runs[0].metric(result.id)?;
-    let worse = |value: &dyn Fn(&Run) -> Option<f64>| {
-        let pairs = before.runs.iter().zip(&after.runs);
-        let values: Option<Vec<_>> =
-            pairs.map(|(old, new)| Some([value(old).unwrap_or(0.0), value(new)?])).collect();
-        values.filter(|values| is_clearly_worse(total, values)).map(|values| values[0])
+/// "12 % more", if a use of resources grows by this factor and that is a difference at all.
+fn percent_more(factor: f64) -> Option<Sentence> {
+    let (victim, better) = (Victim::Other, Polarity::Lower);
+    let measure = Measure { metric: None, victim, damage: None, unit: Unit::Times, better };
+    measure.delta([1.0, factor]).filter(|_| factor.is_finite() && factor > 1.0)?;
+    Some(sentence![Quantity::with_unit(&format!("{:.0}", 100.0 * (factor - 1.0)), "%"), "more"])
+}
+
+/// The clear harms of the first seed that every seed shows. Failures need only half of the seeds, or none if the first proves them.
+fn lasting_harms(before: &Sample, after: &Sample) -> Vec<Delta> {
+    let pairs = before.runs.iter().zip(&after.runs);
+    let seeds: Vec<_> =
+        pairs.map(|(old, new)| new.against(old).at_least(Grade::Clear).harms).collect();
+    let lasts = |harm: &&Delta| {
+        let shows = |harms: &&Vec<Delta>| harms.iter().any(|other| other.measure == harm.measure);
+        let count = seeds.iter().filter(shows).count();
+        let is_failure = harm.measure.concern() == Concern::Failures;
+        count == seeds.len()
+            || is_failure && (harm.grade == Grade::Serious || 2 * count > seeds.len())
     };
-    let range = |values: [f64; 2]| {
-        let [old, new] = values.map(|value| Quantity::measured(total.unit, value));
-        sentence!["from", old, "to", new]
-    };
-    let for_victim = |victim: &Victim| {
-        let (name, noun) = match victim {
-            Victim::Requests(Some(name)) if !result.is_per_topic => {
-                (name, Sentence::of_request_type("requests", Some(name)))
+    let mut harms: Vec<_> = seeds[0].iter().filter(lasts).cloned().collect();
+    // The median adds to the p99 only if it is seriously worse.
+    harms.retain(|harm| {
+        harm.grade == Grade::Serious || harm.measure.metric.as_deref() != Some("p50")
+    });
+    harms
+}
+
+/// The decline of the metric `id` for each request type or topic that suffers it.
+fn decline(id: &str, harms: &[Delta], before: &Sample, after: &Sample) -> Option<Sentence> {
+    let runs = [&before.runs[0], &after.runs[0]];
+    let total = runs[1].metric(id)?;
+    let range = |harm: &Delta| {
+        let (id, noun) = match &harm.measure.victim {
+            Victim::Requests(Some(name)) => {
+                (format!("{id} of {name}"), Some(Sentence::of_request_type("requests", Some(name))))
             }
-            Victim::Topic(name) if result.is_per_topic => (name, topic_noun(name)),
-            _ => return None,
+            Victim::Topic(name) => (format!("{id} of {name}"), Some(topic_noun(name))),
+            _ => (id.to_owned(), None),
         };
-        let id = format!("{} of {name}", result.id);
-        let value = |run: &Run| {
-            run.metric(&id).map_or_else(|| measure(result, total.unit, run, victim), |it| it.value)
-        };
-        Some(sentence![range(worse(&value)?), "for", noun])
+        let (unit, values) =
+            shown_values(&id, harm, runs).unwrap_or((harm.measure.unit, harm.values));
+        let [old, new] = values.map(|value| Quantity::measured(unit, value));
+        sentence!["from", old, "to", new, noun.map(|noun| sentence!["for", noun])]
     };
-    let mut ranges: Vec<_> = after.runs[0].harms().flows.keys().filter_map(for_victim).collect();
-    if ranges.is_empty() {
-        // A latency may rise only because fewer requests fail fast.
-        if result.id == "p99" {
-            worse(&|run| run.metric("p99_success")?.value)?;
-        }
-        ranges.push(range(worse(&|run| run.metric(result.id)?.value)?));
-    }
+    let harms = harms.iter().filter(|harm| harm.measure.metric.as_deref() == Some(id));
+    let ranges: Vec<_> = harms.map(range).collect();
     let verb = if total.better == Polarity::Higher { "falls" } else { "rises" };
     Some(sentence![Sentence::metric(total), verb, Sentence::list(&ranges, "and")])
 }
 
-/// The value of a result for one victim, from the list of harms.
-fn measure(result: &Declaration, unit: Unit, run: &Run, victim: &Victim) -> Option<f64> {
-    let flow = run.harms().flows.get(victim)?;
-    let harms = flow.harms.iter().filter(|harm| harm.metric == Some(result.id));
-    let count = harms.map(|harm| harm.count).sum::<u64>() as f64;
-    match (result.damage?, unit) {
-        (Damage::Slow, _) => {
-            let done = flow.work.iter().filter(|work| !work.has_failed);
-            let mut latencies: Vec<_> = done.map(|work| work.latency(run.harms().end)).collect();
-            latencies.sort_unstable();
-            Some(latencies.get(latencies.len() * 99 / 100)?.as_secs())
-        }
-        (Damage::Failed, _) => Some(1.0 - count / flow.work.len() as f64),
-        (_, Unit::Share) => Some(count / flow.work.len() as f64),
-        _ => Some(count),
-    }
-}
-
-/// `values` are those of a metric before and after the change, on each seed.
-fn is_clearly_worse(metric: &Metric, values: &[[f64; 2]]) -> bool {
-    let grows = values.iter().all(|[old, new]| *new > CLEAR_GROWTH_FACTOR * old);
-    let loss = |[old, new]: &[f64; 2]| {
-        if metric.better == Polarity::Higher { old - new } else { new - old }
-    };
-    match metric.unit {
-        Unit::Share => {
-            (grows || metric.better == Polarity::Higher)
-                && (loss(&values[0]) > 2.0 * CLEAR_RATIO_LOSS
-                    || values.iter().all(|pair| loss(pair) > CLEAR_RATIO_LOSS))
-        }
-        Unit::Seconds => grows && values[0][0] > 0.0 && loss(&values[0]) > NOTICEABLE_DELAY,
-        _ => grows,
-    }
+/// The values of a harm as the summaries have them, if they show it too. Their latencies include failed requests.
+fn shown_values(id: &str, harm: &Delta, runs: [&Arc<Run>; 2]) -> Option<(Unit, [f64; 2])> {
+    let metric: &Metric = runs[1].metric(id)?;
+    let values = [runs[0].metric_or_zero(id), metric.value?];
+    (Measure::of(metric).delta(values)?.is_better() == harm.is_better())
+        .then_some((metric.unit, values))
 }
 
 /// The retries or hedges that a change adds to the call that gets the most.
@@ -201,11 +176,10 @@ fn extra_load(before: &Sample, after: &Sample) -> Option<Sentence> {
         let old = before.runs[0].routes.iter().find(|old| old.route == new.route)?;
         // More requests that get this far are no cost.
         let originals = new.originals.max(old.originals) as f64 / old.originals as f64;
-        let growth = new.attempts as f64 / old.attempts as f64 / originals - 1.0;
+        let growth = new.attempts as f64 / old.attempts as f64 / originals;
         growth.is_finite().then_some((&*new.route, growth))
     });
     let (call, growth) = growths.reduce(|most, next| if next.1 > most.1 { next } else { most })?;
     let calls = part_noun(Names(&after.plan.shape.topology), call);
-    let percent = Quantity::with_unit(&format!("{:.0}", 100.0 * growth), "%");
-    (growth >= CLEAR_GROWTH).then(|| sentence![percent, "more", calls])
+    Some(sentence![percent_more(growth)?, calls])
 }

@@ -12,6 +12,7 @@ use netsplit_scenario::sentence::{Names, Piece, Quantity, Sentence};
 use netsplit_scenario::{evaluation, sentence};
 
 use super::impact::MeasuredHarm;
+use super::periods::Timing;
 use crate::diagnosis::trigger::suspects::{self, Suspect};
 
 /// The most request types or topics that a clause names. It counts the others.
@@ -22,9 +23,6 @@ const NEARLY_ALL: f64 = 0.95;
 
 /// Request types suffer alike if the smallest ratio is at least this fraction of the largest.
 const ALIKE_RATIO: f64 = 0.75;
-
-/// Two ends that are less than this many seconds apart are not told apart.
-const MIN_RECOVERY: f64 = 1.25;
 
 /// Beside failed requests, events that are late by fewer seconds are not worth a clause.
 const MIN_LAG_BESIDE_FAILURES: f64 = 1.0;
@@ -64,10 +62,7 @@ pub(super) fn describe(
     } else {
         "no more requests fail than usual"
     };
-    let periods = harmful.iter().flat_map(|incident| &incident.periods);
-    let start = periods.clone().map(|(from, _)| *from).fold(f64::INFINITY, f64::min);
-    let end = periods.map(|(_, to)| *to).fold(0.0, f64::max);
-    let clauses = period_clauses(harms, active, [start, end]);
+    let clauses = period_clauses(harms, active, run.summary.duration);
     if clauses.is_empty() {
         let has_harm = harms.iter().any(|harm| !harm.is_unrelated);
         let is_tested = run.summary.caveats.iter().all(|it| it.code != CaveatCode::NotExercised);
@@ -79,7 +74,7 @@ pub(super) fn describe(
     }
     let has_failures = harms.iter().any(|harm| harm.damage == Damage::Failed);
     let contrast = (!has_failures).then(|| sentence![none_fails, ", but"]);
-    let timed = with_times(clauses, [end, run.summary.duration], has_failures);
+    let timed = with_times(clauses, run.summary.duration, has_failures);
     let middle = sentence![contrast, timed];
     let is_harmed =
         |victim: &Victim| harms.iter().any(|harm| harm.victim == *victim && !harm.is_unrelated);
@@ -93,32 +88,30 @@ pub(super) fn describe(
     }
 }
 
-/// The clause for a harm that lasts `until` a time in seconds.
-struct TimedClause {
+/// A clause, and a harm that has its time range.
+struct TimedClause<'a> {
     clause: Sentence,
-    until: f64,
-    /// True if the clause itself gives that time.
+    harm: &'a MeasuredHarm,
+    /// True if the clause itself gives that range.
     has_time: bool,
 }
 
-/// Joins clauses, each with the end of its harm unless the one before it has said so. The incidents last until `end`.
-fn with_times(
-    clauses: Vec<TimedClause>,
-    [end, duration]: [f64; 2],
-    starts_sentence: bool,
-) -> Sentence {
-    let mut stated: Option<f64> = None;
-    let timed = clauses.into_iter().map(|TimedClause { clause, until, has_time }| {
-        let is_about = |time: f64| (until - time).abs() < MIN_RECOVERY;
-        let time = match stated {
-            Some(time) if is_about(time) => return clause,
-            _ if has_time => Sentence::default(),
-            None if is_about(end) && starts_sentence => "meanwhile,".into(),
-            None if is_about(end) => "meanwhile".into(),
-            _ if until >= duration => "until the end of the run,".into(),
-            _ => sentence![period(0.0, until, duration), ","],
+/// Joins clauses, each with its time range unless the one before it has the same.
+fn with_times(clauses: Vec<TimedClause<'_>>, duration: f64, starts_sentence: bool) -> Sentence {
+    let mut stated = None;
+    let timed = clauses.into_iter().map(|TimedClause { clause, harm, has_time }| {
+        let range = Some((harm.from, harm.until, harm.timing));
+        let time = match harm.timing {
+            _ if has_time || stated == range => Sentence::default(),
+            Timing::Meanwhile if starts_sentence && stated.is_none() => "meanwhile,".into(),
+            Timing::Meanwhile if stated.is_none() => "meanwhile".into(),
+            Timing::AtTimes => "at times".into(),
+            Timing::Outlasting if harm.until >= duration => "until the end of the run,".into(),
+            Timing::Outlasting => sentence![period(0.0, harm.until, duration), ","],
+            Timing::Meanwhile => "during the incident".into(),
+            Timing::Range => sentence![period(harm.from, harm.until, duration), ","],
         };
-        stated = Some(until);
+        stated = range;
         sentence![time, clause]
     });
     Sentence::list(&timed.collect::<Vec<_>>(), ", and")
@@ -135,12 +128,12 @@ fn is_requests(victim: &Victim) -> bool {
     matches!(victim, Victim::Requests(_))
 }
 
-/// The clauses for failures, fallbacks and slowness, during incidents from `start` to `end`.
-fn period_clauses(
-    harms: &[MeasuredHarm],
+/// The clauses for failures, fallbacks and slowness.
+fn period_clauses<'a>(
+    harms: &'a [MeasuredHarm],
     active: &[&Victim],
-    [start, end]: [f64; 2],
-) -> Vec<TimedClause> {
+    duration: f64,
+) -> Vec<TimedClause<'a>> {
     let worst_first = |damage: Damage, of_requests: bool| {
         let mut harms: Vec<_> = harms
             .iter()
@@ -163,17 +156,17 @@ fn period_clauses(
     let degraded = worst_first(Damage::Fallback, true);
     let mut late = worst_first(Damage::Slow, false);
     late.retain(|harm| failed.is_empty() || value(harm) >= MIN_LAG_BESIDE_FAILURES);
-    let ratio = |harms: &[&MeasuredHarm], verbs: [&'static str; 2]| {
-        let until = harms.first()?.until;
+    let ratio = |harms: &[&'a MeasuredHarm], verbs: [&'static str; 2]| {
+        let harm = *harms.first()?;
         // Requests count when they are sent, and those that hang fail long after that.
-        let sent = (start < until && until + MIN_RECOVERY <= end)
-            .then(|| sentence!["sent", period(start, until, end)]);
+        let sent = (harm.timing == Timing::Range)
+            .then(|| sentence!["sent", period(harm.from, harm.until, duration)]);
         let clause = ratio_clause(harms, type_count, verbs.map(|verb| sentence![sent, verb]))?;
-        Some(TimedClause { clause, until, has_time: sent.is_some() })
+        Some(TimedClause { clause, harm, has_time: sent.is_some() })
     };
-    let latency = |harms: &[&MeasuredHarm], noun| {
+    let latency = |harms: &[&'a MeasuredHarm], noun| {
         let clause = latency_clause(harms, noun)?;
-        Some(TimedClause { clause, until: harms[0].until, has_time: false })
+        Some(TimedClause { clause, harm: harms[0], has_time: false })
     };
     let clauses = [
         ratio(&failed, ["fails", "fail"]),
@@ -411,11 +404,9 @@ fn counted_words(harm: &MeasuredHarm) -> (&'static str, &'static str, &'static s
             ("event", "is processed twice", "are processed twice")
         }
         (Damage::Duplicated, ..) => ("duplicate write", "is executed", "are executed"),
-        (Damage::Overwrites, ..) => (
-            "write",
-            "overwrites an update that it never read",
-            "overwrite an update that they never read",
-        ),
+        (Damage::Overwrites, ..) => {
+            ("write", "overwrites a concurrent update", "overwrite a concurrent update")
+        }
         (Damage::Refused, ..) => ("connection", "is refused", "are refused"),
         (Damage::Stale, ..) => ("read", "returns stale data", "return stale data"),
         (Damage::Reordered, ..) => {

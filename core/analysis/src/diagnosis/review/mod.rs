@@ -2,6 +2,7 @@
 
 mod impact;
 mod impact_words;
+mod periods;
 
 use std::rc::Rc;
 
@@ -15,6 +16,7 @@ use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 pub use impact::{Impact, MeasuredHarm};
+pub use periods::Timing;
 
 use super::TRIGGER_BUDGET_RATIO;
 use super::answer::EXPERIMENT_EVENT_BUDGET;

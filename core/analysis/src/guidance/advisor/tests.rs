@@ -6,7 +6,7 @@ use netsplit_labs::presets;
 use serde_json::{Map, Value, json};
 
 use super::*;
-use crate::guidance::effect::MeasuredEffect;
+use crate::guidance::regressions::MeasuredEffect;
 use crate::guidance::{FixTrial, Job, Simulator};
 
 /// Seeds on which both designs run.

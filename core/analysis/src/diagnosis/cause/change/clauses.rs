@@ -7,10 +7,10 @@ use netsplit_scenario::censoring::bound_prefix;
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::{Quantity, Sentence};
 
-use super::evidence::{Effect, Subject};
 use super::latency::{self, LatencyBand};
 use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
 use super::{Attribution, CauseTotals, Clause, MAX_TRACED_SEEDS, RunPair, Wording, harms};
+use crate::judge::seeds::{Effect, Subject};
 
 /// The noun phrase for the metric or the check of an effect.
 pub(super) fn subject_phrase(effect: &Effect<'_>) -> Sentence {
@@ -22,7 +22,7 @@ pub(super) fn subject_phrase(effect: &Effect<'_>) -> Sentence {
 
 /// States an effect without its cause and its values.
 pub(super) fn describe_direction(effect: &Effect<'_>) -> Sentence {
-    let change = match (effect.subject, effect.displayed_means) {
+    let change = match (effect.subject, effect.delta.values) {
         (Subject::Metric(_), _) if effect.has_risen() => "rises",
         (Subject::Metric(_), _) => "falls",
         (Subject::Verdict { .. }, [_, 0.0]) => "now passes",
@@ -43,7 +43,7 @@ pub(super) fn describe_effect(effect: &Effect<'_>) -> Sentence {
 
 fn values(effect: &Effect<'_>, metric: &Metric) -> Sentence {
     let [before, after] = [0, 1].map(|side| {
-        let value = Quantity::measured(metric.unit, effect.displayed_means[side]);
+        let value = Quantity::measured(metric.unit, effect.delta.values[side]);
         sentence![bound_prefix(effect.bounds.0[side]).trim_end(), value]
     });
     sentence!["from", before, "to", after]
@@ -118,7 +118,7 @@ pub(super) fn cause_clause(
     let is_worse = effect.is_worse();
     let pair = || representative_runs(study, effect).map(|pair| RunPair { wording, ..pair });
     let may_vanish = study.displayed_seed_count == 1
-        || effect.subject.harm_amount(effect.displayed_means[usize::from(!is_worse)]) == 0.0;
+        || effect.delta.measure.harm_amount(effect.delta.values[usize::from(!is_worse)]) == 0.0;
     if effect.subject.is_verdict() {
         // A verdict can pass on every seed while its harm remains on some.
         let metric = pair()?.bad.harm_by_verdict.get(id).and_then(|harm| harm.metric());

@@ -5,9 +5,9 @@ use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Sentence;
 
 use super::clauses::{attribution, cause_clause, describe_effect, quoted_values};
-use super::evidence::Effect;
 use super::study::{ChangeStudy, RequiredRun};
 use super::{Attribution, Change, Clause, Wording};
+use crate::judge::seeds::Effect;
 
 /// The number of characters from which an explanation is shortened.
 const MAX_LENGTH: usize = 210;

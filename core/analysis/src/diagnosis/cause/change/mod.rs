@@ -21,7 +21,6 @@
 mod chain;
 mod clauses;
 mod draft;
-mod evidence;
 mod harms;
 mod intensity;
 mod latency;
@@ -43,7 +42,6 @@ use netsplit_scenario::sentence::Sentence;
 pub(crate) use chain::Blame;
 pub use chain::CauseChain;
 pub(super) use chain::most_common;
-pub use evidence::MAX_SEEDS;
 pub(crate) use profile::focus::FocusedProfiler;
 pub use profile::{Profile, Profiler};
 pub use statement::{MAX_STATEMENT_WORDS, first_that_fits, fits_statement};

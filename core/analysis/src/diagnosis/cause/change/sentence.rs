@@ -8,11 +8,11 @@ use netsplit_scenario::sentence::{Names, Sentence};
 
 use super::clauses::{cause_clause, describe_effect, representative_runs, subject_phrase};
 use super::draft::{Connective, Draft, Statement};
-use super::evidence::{self, Effect, MAX_SEEDS, MIN_TRADE_OFF_SIZE, Subject};
 use super::latency::LatencyBand;
 use super::settings::SettingInfluence;
 use super::study::{AFTER, BEFORE, ChangeStudy, DesignId, RequiredRun};
 use super::{Change, Wording, mix};
+use crate::judge::seeds::{self, Effect, MAX_SEEDS, MIN_TRADE_OFF_SIZE, Subject};
 
 /// The intrinsic size from which a second effect in the same direction is reported: that of a median that grows about fourfold.
 const MIN_COMPANION_SIZE: f64 = 1.5;
@@ -44,7 +44,7 @@ pub(super) fn measure_effects(
         }
         pairs.push(runs);
         if pairs.len() >= study.min_seed_count.get() {
-            let effects = evidence::noticeable_effects(
+            let effects = seeds::noticeable_effects(
                 &pairs,
                 study.displayed_seed_count,
                 &study.focus,
@@ -60,7 +60,7 @@ pub(super) fn measure_effects(
 
 /// The full explanation, or the next run that it needs.
 pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
-    let Some((effects, seeds)) = measure_effects(study, evidence::needs_more_seeds)? else {
+    let Some((effects, seeds)) = measure_effects(study, seeds::needs_more_seeds)? else {
         return Ok(Change::neutral(TRUNCATED));
     };
     if !effects.is_empty() {
@@ -110,7 +110,7 @@ fn describe(
     doubtful.retain(|effect| {
         effect.subject.is_verdict()
             && (study.displayed_seed_count == 1
-                || effect.displayed_means.contains(&0.0)
+                || effect.delta.values.contains(&0.0)
                 || effect.is_significant())
     });
     let violation = doubtful.iter().find(|effect| effect.has_risen());
@@ -271,7 +271,7 @@ fn lead_index(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, R
         return Ok(index);
     }
     // A larger change in all failures takes precedence over the failures of one request type.
-    let gain = |effect: &Effect<'_>| effect.displayed_means[1] - effect.displayed_means[0];
+    let gain = |effect: &Effect<'_>| effect.delta.values[1] - effect.delta.values[0];
     if let Some(index) = failures
         && Harm::of(split_metric_id(confirmed[0].subject.id()).0) == Some(Harm::Failures)
         && gain(confirmed[index]) / gain(confirmed[0]) > 1.0
@@ -283,7 +283,7 @@ fn lead_index(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, R
     }
     let mut harms = Vec::new();
     for (index, effect) in confirmed.iter().enumerate() {
-        if effect.subject.is_verdict() && effect.displayed_means == confirmed[0].displayed_means {
+        if effect.subject.is_verdict() && effect.delta.values == confirmed[0].delta.values {
             harms.extend(
                 representative_runs(study, effect)?
                     .bad

@@ -8,12 +8,12 @@ use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Sentence;
 
 use super::clauses::{attribution, cause_clause, describe_direction, describe_effect};
-use super::evidence::{self, Effect, MIN_TRADE_OFF_SIZE, Subject};
 use super::latency::LatencyBand;
 use super::network::is_degraded;
 use super::sentence::{self as selection, TRUNCATED};
 use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
 use super::{Attribution, Change, Wording};
+use crate::judge::seeds::{self, Effect, MIN_TRADE_OFF_SIZE, Subject};
 
 /// The maximum number of words of a statement.
 pub const MAX_STATEMENT_WORDS: usize = 30;
@@ -39,7 +39,7 @@ pub fn first_that_fits(wordings: &[Sentence], fallback: Sentence) -> Sentence {
 pub(super) fn state(study: &ChangeStudy) -> Result<Change, RequiredRun> {
     // A step may ask about the lesser side of a trade-off.
     let is_step = study.taught_cause.is_some() || !study.topics.is_empty();
-    let is_in_doubt = if is_step { evidence::needs_more_seeds } else { needs_more_seeds };
+    let is_in_doubt = if is_step { seeds::needs_more_seeds } else { needs_more_seeds };
     match selection::measure_effects(study, is_in_doubt)? {
         Some((effects, _)) => describe(study, &effects),
         None => Ok(Change::neutral(TRUNCATED)),
@@ -50,7 +50,7 @@ impl ChangeStudy {
     /// The change between the two shown runs, once both are traced. No other seed confirms its effects, so its sentence must not be shown.
     pub fn unconfirmed_change(&self) -> Option<Change> {
         let pair = [self.results(BEFORE, 0).ok()?, self.results(AFTER, 0).ok()?];
-        let mut effects = evidence::noticeable_effects(&[pair], 1, &self.focus, self.slos());
+        let mut effects = seeds::noticeable_effects(&[pair], 1, &self.focus, self.slos());
         for effect in &mut effects {
             effect.is_confirmed = true;
         }

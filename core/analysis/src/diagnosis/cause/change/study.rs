@@ -10,10 +10,10 @@ use netsplit_base::params::Issues;
 use netsplit_engine::plan::Slo;
 use netsplit_scenario::scenario::Document;
 
-use super::evidence::MAX_SEEDS;
 use super::{Change, Profile, sentence, settings, statement};
 use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{Detail, PlannedRun, RunStore};
+use crate::judge::seeds::MAX_SEEDS;
 
 /// The displayed results that the explanation must match.
 pub enum Scope {

@@ -1,4 +1,4 @@
-//! Ranks the differences between paired runs, and separates real effects from noise.
+//! Judges two designs over paired seeds: ranks the differences of their means, and separates real effects from noise.
 
 use netsplit_base::result_names::split_metric_id;
 use netsplit_base::sort;
@@ -7,16 +7,15 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Slo;
 use netsplit_scenario::cause::{Family, Harm};
 use netsplit_scenario::evaluation;
+use netsplit_scenario::evaluation::harm_list::Victim;
 use netsplit_scenario::results::Declaration;
 
+use super::{Concern, Delta, Measure};
 use crate::experiment::lower_bounds::{LowerBounds, is_mean_lower_bound};
-use crate::experiment::seeds::{Domain, Estimate, RunResults};
+use crate::experiment::seeds::{Estimate, RunResults};
 
 /// The number of paired seeds after which an unconfirmed difference counts as chance.
 pub const MAX_SEEDS: usize = 8;
-
-/// The smallest relative change that is reported.
-const MIN_CHANGE: f64 = 0.05;
 
 /// A harm that changes by this factor on every seed is beyond doubt.
 const OBVIOUS_FACTOR: f64 = 3.0;
@@ -28,14 +27,14 @@ const LARGE_FACTOR: f64 = 1.5;
 const MANY_SEEDS: usize = 20;
 
 /// The minimum size at which an opposite effect counts as a trade-off.
-pub(super) const MIN_TRADE_OFF_SIZE: f64 = 0.25;
+pub(crate) const MIN_TRADE_OFF_SIZE: f64 = 0.25;
 
 /// The factor by which a displayed metric outweighs others.
 const SEEN_WEIGHT: f64 = 3.0;
 
 /// The metric or verdict that is being compared.
 #[derive(Clone, Copy)]
-pub(super) enum Subject<'a> {
+pub(crate) enum Subject<'a> {
     Metric(&'a Metric),
     /// A verdict, valued 1 if it fails and 0 if it passes.
     Verdict {
@@ -45,35 +44,35 @@ pub(super) enum Subject<'a> {
 }
 
 /// A noticeable difference.
-pub(super) struct Effect<'a> {
-    pub(super) subject: Subject<'a>,
-    /// The means before and after, over the displayed seeds.
-    pub(super) displayed_means: [f64; 2],
-    pub(super) bounds: LowerBounds,
+pub(crate) struct Effect<'a> {
+    pub(crate) subject: Subject<'a>,
+    /// The difference of the means over the displayed seeds.
+    pub(crate) delta: Delta,
+    pub(crate) bounds: LowerBounds,
     /// Before and after on each seed, with the index of that seed.
-    pub(super) samples: Vec<(usize, [f64; 2])>,
+    pub(crate) samples: Vec<(usize, [f64; 2])>,
     /// A weighted logarithm of its factor, which is comparable between metrics.
-    pub(super) size: f64,
-    pub(super) is_confirmed: bool,
+    pub(crate) size: f64,
+    pub(crate) is_confirmed: bool,
     /// True if the metric is displayed to the user.
-    pub(super) is_seen: bool,
+    pub(crate) is_seen: bool,
     /// True if an SLO limits the metric or demands the verdict.
-    pub(super) has_slo: bool,
+    pub(crate) has_slo: bool,
 }
 
 impl<'a> Subject<'a> {
-    pub(super) fn id(self) -> &'a str {
+    pub(crate) fn id(self) -> &'a str {
         match self {
             Self::Metric(metric) => &metric.id,
             Self::Verdict { id, .. } => id,
         }
     }
 
-    pub(super) fn is_verdict(self) -> bool {
+    pub(crate) fn is_verdict(self) -> bool {
         matches!(self, Self::Verdict { .. })
     }
 
-    pub(super) fn value(self, run: &RunResults) -> Option<f64> {
+    pub(crate) fn value(self, run: &RunResults) -> Option<f64> {
         match self {
             Self::Metric(metric) => run.value(&metric.id),
             Self::Verdict { name, .. } => match run.outcome(name)? {
@@ -85,61 +84,26 @@ impl<'a> Subject<'a> {
     }
 
     /// The values before and after. An undecided check counts as passed before the change, and gives `None` after it.
-    pub(super) fn before_and_after(self, runs: [&RunResults; 2]) -> Option<[f64; 2]> {
+    pub(crate) fn before_and_after(self, runs: [&RunResults; 2]) -> Option<[f64; 2]> {
         let [before, after] = runs.map(|run| self.value(run));
         Some([before.or(self.is_verdict().then_some(0.0))?, after?])
     }
 
-    /// The value as an amount of harm: an availability counts by its failures.
-    pub(super) fn harm_amount(self, value: f64) -> f64 {
+    pub(crate) fn measure(self) -> Measure {
         match self {
-            Self::Metric(Metric { unit: Unit::Share, better: Polarity::Higher, .. }) => 1.0 - value,
-            _ => value.abs(),
+            Self::Metric(metric) => Measure::of(metric),
+            Self::Verdict { id, .. } => Measure {
+                metric: Some(id.to_owned()),
+                victim: Victim::Other,
+                damage: None,
+                unit: Unit::Times,
+                better: Polarity::Lower,
+            },
         }
     }
 
-    fn is_noticeable(self, [before, after]: [f64; 2]) -> bool {
-        let Self::Metric(metric) = self else {
-            return before != after;
-        };
-        let larger = self.harm_amount(before).max(self.harm_amount(after));
-        let (scale, floor) = match metric.unit {
-            Unit::Share if metric.better == Polarity::Higher => (larger.min(0.2), 2e-4),
-            Unit::Share => (larger, 1e-3),
-            // Small counts vary with any change of timing.
-            Unit::Count if before.min(after) > 0.0 => (larger, 1.5),
-            _ => (larger, 1e-6),
-        };
-        metric.unit.print(before) != metric.unit.print(after)
-            && (after - before).abs() > (scale * MIN_CHANGE).max(floor)
-    }
-
-    /// The ratio of the larger harm to the smaller. An offset keeps a change from nothing to almost nothing small.
-    fn harm_ratio(self, values: [f64; 2]) -> f64 {
-        let offset = match self {
-            Self::Verdict { .. } => 1.0,
-            Self::Metric(metric) => match (metric.unit, Harm::of(&metric.id)) {
-                (_, Some(Harm::Leaderless)) => 0.5,
-                (_, Some(Harm::Backlog)) => 20.0,
-                (Unit::Share, _) => 0.01,
-                (Unit::Seconds, _) => 0.002,
-                (Unit::Count, _) => 3.0,
-                (Unit::PerSecond | Unit::Times | Unit::Dollars, _) => 0.1,
-            },
-        };
-        // Ratios compare by their odds, so that losing the last successes weighs as much as the first failures.
-        let is_ratio = matches!(self, Self::Metric(metric) if Domain::of(&metric.id, metric.unit) == Domain::Ratio);
-        let complement = |harm: f64| {
-            if is_ratio { (1.0 - harm).max(0.0) + offset } else { 1.0 }
-        };
-        let [before, after] = values
-            .map(|value| self.harm_amount(value))
-            .map(|harm| (harm + offset) / complement(harm));
-        before.max(after) / before.min(after)
-    }
-
     /// True for a metric that is reported only when it is displayed.
-    pub(super) fn is_minor(self) -> bool {
+    pub(crate) fn is_minor(self) -> bool {
         !self.is_verdict()
             && !Declaration::of(self.id())
                 .is_some_and(|result| result.is_general && result.id == self.id())
@@ -148,7 +112,7 @@ impl<'a> Subject<'a> {
     }
 
     /// True for a metric that gives the size of a failed check of data.
-    pub(super) fn counts_violations(self) -> bool {
+    pub(crate) fn counts_violations(self) -> bool {
         Family::of(self.id()).is_about_data()
             && evaluation::verdicts()
                 .any(|verdict| Harm::metric_of_verdict(verdict.id) == Some(self.id()))
@@ -177,26 +141,22 @@ impl<'a> Subject<'a> {
 }
 
 impl Effect<'_> {
-    pub(super) fn has_risen(&self) -> bool {
-        self.displayed_means[1] > self.displayed_means[0]
+    pub(crate) fn has_risen(&self) -> bool {
+        self.delta.values[1] > self.delta.values[0]
     }
 
-    pub(super) fn is_better(&self) -> Option<bool> {
-        match self.subject {
-            Subject::Metric(Metric { better: Polarity::Neither, .. }) => None,
-            Subject::Metric(Metric { better: Polarity::Higher, .. }) => Some(self.has_risen()),
-            Subject::Metric(_) | Subject::Verdict { .. } => Some(!self.has_risen()),
-        }
+    pub(crate) fn is_better(&self) -> Option<bool> {
+        self.delta.is_better()
     }
 
-    pub(super) fn is_worse(&self) -> bool {
+    pub(crate) fn is_worse(&self) -> bool {
         self.is_better() == Some(false)
     }
 
     /// The index of the most typical of the first `shown` seeds: its difference has the effect's sign and is closest to the mean.
-    pub(super) fn typical_seed(&self, shown: usize) -> usize {
+    pub(crate) fn typical_seed(&self, shown: usize) -> usize {
         let ratio = |[before, after]: [f64; 2]| {
-            (after - before) / (self.displayed_means[1] - self.displayed_means[0])
+            (after - before) / (self.delta.values[1] - self.delta.values[0])
         };
         let candidates =
             self.samples.iter().filter(|(index, values)| *index < shown && ratio(*values) > 0.0);
@@ -207,17 +167,17 @@ impl Effect<'_> {
     }
 
     /// True if the confidence interval of the difference excludes zero.
-    pub(super) fn is_significant(&self) -> bool {
+    pub(crate) fn is_significant(&self) -> bool {
         self.is_significant_over(usize::MAX)
     }
 
     /// The size that the effect would have if its metric were not displayed.
-    pub(super) fn intrinsic_size(&self) -> f64 {
+    pub(crate) fn intrinsic_size(&self) -> f64 {
         self.size / if self.is_seen { SEEN_WEIGHT } else { 1.0 }
     }
 
     /// Like [`Self::is_significant`], on the first `seeds` seeds. The table of a comparison marks its rows by this test.
-    pub(super) fn is_significant_over(&self, seeds: usize) -> bool {
+    pub(crate) fn is_significant_over(&self, seeds: usize) -> bool {
         let differences: Vec<_> = self
             .samples
             .iter()
@@ -235,20 +195,20 @@ impl Effect<'_> {
         self.samples.iter().map(move |(_, [before, after])| sign * (after - before))
     }
 
-    pub(super) fn is_unanimous(&self) -> bool {
+    pub(crate) fn is_unanimous(&self) -> bool {
         self.differences().all(|difference| difference > 0.0)
     }
 
     /// True if so many seeds disagree that the rest will hardly confirm the effect.
-    pub(super) fn is_contradicted(&self) -> bool {
-        let is_large = self.subject.harm_ratio(self.displayed_means) >= LARGE_FACTOR;
+    pub(crate) fn is_contradicted(&self) -> bool {
+        let is_large = self.delta.measure.factor(self.delta.values) >= LARGE_FACTOR;
         let opposite = self.differences().filter(|difference| *difference < 0.0).count();
         let unchanged = self.differences().filter(|difference| *difference == 0.0).count();
         2 * opposite + unchanged >= if is_large { 4 } else { 2 }
     }
 
     fn passes_confirmation(&self, is_final_round: bool) -> bool {
-        let subject = self.subject;
+        let (subject, measure) = (self.subject, &self.delta.measure);
         let count = self.samples.len();
         let values = || self.samples.iter().map(|(_, values)| *values);
         let differences: Vec<_> = self.differences().collect();
@@ -260,13 +220,14 @@ impl Effect<'_> {
             let still_fails = !self.has_risen() && values().any(|[_, after]| after > 0.0);
             return !still_fails && (is_unanimous && count >= 3 || is_final_round && mean > margin);
         }
-        let Some(means) = means(&self.samples).filter(|means| subject.is_noticeable(*means)) else {
+        let Some(means) = means(&self.samples).filter(|means| measure.delta(*means).is_some())
+        else {
             return false;
         };
-        let is_large = subject.harm_ratio(means) >= LARGE_FACTOR && self.size >= MIN_TRADE_OFF_SIZE;
+        let is_large = measure.factor(means) >= LARGE_FACTOR && self.size >= MIN_TRADE_OFF_SIZE;
         let is_obvious = is_unanimous
             && (is_large && count >= MAX_SEEDS
-                || values().all(|values| subject.harm_ratio(values) >= OBVIOUS_FACTOR));
+                || values().all(|values| measure.factor(values) >= OBVIOUS_FACTOR));
         // Testing dozens of metrics in every round invites false positives, so the interval is widened.
         let margin_factor = match (is_large, is_final_round) {
             _ if count >= MANY_SEEDS && self.size >= MIN_TRADE_OFF_SIZE => 1.0,
@@ -304,7 +265,7 @@ fn means(samples: &[(usize, [f64; 2])]) -> Option<[f64; 2]> {
 }
 
 /// The differences over the first `shown` pairs of runs, largest first. All pairs serve to confirm them.
-pub(super) fn noticeable_effects<'a>(
+pub(crate) fn noticeable_effects<'a>(
     pairs: &[[&'a RunResults; 2]],
     shown: usize,
     focus: &[String],
@@ -319,14 +280,10 @@ pub(super) fn noticeable_effects<'a>(
             .enumerate()
             .filter_map(|(index, runs)| Some((index, subject.before_and_after(*runs)?)));
         let samples: Vec<_> = samples.collect();
-        let displayed_means =
-            means(&samples[..samples.partition_point(|(index, _)| *index < shown)])
-                .filter(|values| subject.is_noticeable(*values))?;
+        let displayed = &samples[..samples.partition_point(|(index, _)| *index < shown)];
+        let delta = subject.measure().delta(means(displayed)?)?;
         let is_seen = focus.iter().any(|id| id == subject.id());
-        // Four square roots approximate a logarithm, identically on every platform.
-        let size = subject.ranking_weight(is_seen)
-            * 16.0
-            * (subject.harm_ratio(displayed_means).sqrt().sqrt().sqrt().sqrt() - 1.0);
+        let size = subject.ranking_weight(is_seen) * delta.measure.log_factor(delta.values);
         let decides_slo = pairs.iter().all(|runs| flips_slo(subject.id(), slos, *runs));
         let size = if decides_slo { size.max(MIN_TRADE_OFF_SIZE) } else { size };
         let bounds = LowerBounds([0, 1].map(|side| {
@@ -334,7 +291,7 @@ pub(super) fn noticeable_effects<'a>(
         }));
         let mut effect = Effect {
             subject,
-            displayed_means,
+            delta,
             bounds,
             samples,
             size,
@@ -350,8 +307,25 @@ pub(super) fn noticeable_effects<'a>(
     effects
 }
 
+/// The ids of the metrics in which `runs` are significantly better than `rival` on the same seeds, by [`Concern`] and then by size.
+///
+/// A difference between lower bounds counts only if its sign is certain.
+pub fn gains<'a>(rival: &'a [RunResults], runs: &'a [RunResults]) -> Vec<&'a str> {
+    let pairs: Vec<_> = rival.iter().zip(runs).map(<[_; 2]>::from).collect();
+    let mut effects = noticeable_effects(&pairs, pairs.len(), &[], &[]);
+    effects.retain(|effect| {
+        let is_certain = !effect.bounds.0[usize::from(!effect.has_risen())];
+        !effect.subject.is_verdict()
+            && effect.is_better() == Some(true)
+            && effect.is_significant()
+            && is_certain
+    });
+    sort::by_key(&mut effects, |effect| Concern::of(effect.subject.id()));
+    effects.iter().map(|effect| effect.subject.id()).collect()
+}
+
 /// True if more seeds could change the sentence: the largest effect, the largest metric or the largest trade-off is in doubt.
-pub(super) fn needs_more_seeds(effects: &[Effect<'_>]) -> bool {
+pub(crate) fn needs_more_seeds(effects: &[Effect<'_>]) -> bool {
     let metric = effects.iter().find(|effect| !effect.subject.is_verdict());
     let opposite = effects.iter().find(|effect| {
         effect.size >= MIN_TRADE_OFF_SIZE && effect.is_better() != effects[0].is_better()
