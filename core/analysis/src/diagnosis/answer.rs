@@ -8,7 +8,7 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_scenario::assumptions::custom_document;
-use netsplit_scenario::cause::Cause;
+use netsplit_scenario::cause::{Cause, Harm};
 use netsplit_scenario::editing::change;
 use netsplit_scenario::evaluation::defaults::{default_notices, symptom_ids};
 use netsplit_scenario::runner::Run;
@@ -232,7 +232,9 @@ impl Answer {
         };
         let [settings, other_settings] =
             [self, other].map(|answer| answer.remedy.change().map(|change| &change.set));
+        let wrong_data = |answer: &Self| answer.cause.as_ref()?.harm.filter(|it| *it < Harm::Failures);
         self.triggers.paths == other.triggers.paths
+            && wrong_data(self) == wrong_data(other)
             && root(self) == root(other)
             && settings == other_settings
             && self.remedy.fix().is_some() == other.remedy.fix().is_some()

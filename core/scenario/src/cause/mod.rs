@@ -100,6 +100,15 @@ pub enum Factor {
     DuplicateWrite(u16),
 }
 
+/// A kind of work that a design names.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Work {
+    /// The requests of this type.
+    Requests(String),
+    /// The events of this topic.
+    Events(String),
+}
+
 /// The occurrence that shows a cause.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Witness {
@@ -387,6 +396,18 @@ pub enum Mechanism {
     BusyThreads,
     /// Calls on a route occupy the threads of their caller.
     HeldThreads,
+    /// Calls on a route occupy all connections of its pool.
+    HeldConnections,
+    /// Calls on a route wait for threads or connections whose holders wait for those calls: a deadlock.
+    WaitCycle,
+    /// A route retries a call whose write takes effect all the same.
+    RepeatedWrite,
+    /// A service commits a row and publishes its event without a transaction around both.
+    DualWrite,
+    /// The leader of a store is in another region than before, and so further from its callers or its followers.
+    MovedLeader,
+    /// A route still leads to a replica that another has replaced as the leader.
+    FormerLeader,
     /// Retries on a route occupy the threads of their callee.
     RetryLoad,
     /// The timeout of a route expires.

@@ -8,9 +8,9 @@ mod states;
 
 use netsplit_engine::vocabulary::Outcome;
 
-use super::{Delay, Harm, Mechanism, Vacancy};
+use super::{Delay, Harm, Mechanism, Vacancy, Work};
 use crate::sentence;
-use crate::sentence::{HAS, Sentence, verb};
+use crate::sentence::{HAS, Piece, Sentence, verb};
 pub use site::{Extent, Site};
 pub use states::{is_known, lost_quorum, state};
 
@@ -53,6 +53,26 @@ pub fn activity(delay: Delay, at: Site<'_>) -> Sentence {
         Delay::Unknown => sentence!["waiting for", at.node()],
         Delay::Redelivery => sentence!["waiting for redelivery to", at.node()],
     }
+}
+
+/// The plural noun phrase for some kinds of work, such as "Login and Pay requests"; `None` if there are none.
+pub fn work(kinds: &[Work]) -> Option<Sentence> {
+    let mut types = Vec::new();
+    let mut topics = Vec::new();
+    for kind in kinds {
+        match kind {
+            Work::Requests(name) => types.push(sentence![Piece::RequestType(name.clone())]),
+            Work::Events(name) => topics.push(sentence![Piece::Topic(name.clone())]),
+        }
+    }
+    let requests = match kinds {
+        [Work::Requests(only)] => Some(Sentence::of_request_type("requests", Some(only))),
+        _ => (!types.is_empty()).then(|| sentence![Sentence::list(&types, "and"), "requests"]),
+    };
+    let noun = if topics.len() > 1 { "events on the topics" } else { "events on the topic" };
+    let events = (!topics.is_empty()).then(|| sentence![noun, Sentence::list(&topics, "and")]);
+    let phrases: Vec<_> = requests.into_iter().chain(events).collect();
+    (!phrases.is_empty()).then(|| Sentence::list(&phrases, "and"))
 }
 
 /// The plural noun for the victims of a harm, and what happens to them.

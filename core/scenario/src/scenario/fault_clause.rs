@@ -131,7 +131,8 @@ impl FaultClause {
             }
             FaultKind::Cut(cut) => match &cut.to {
                 Some(to) => {
-                    sentence!["a network partition separates", side(&cut.from), "and", side(to)]
+                    let joint = if cut.from.len() + to.len() > 2 { "from" } else { "and" };
+                    sentence!["a network partition separates", side(&cut.from), joint, side(to)]
                 }
                 None => sentence!["a network partition isolates", side(&cut.from)],
             },

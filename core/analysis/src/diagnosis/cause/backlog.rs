@@ -1,6 +1,7 @@
 //! What limits the deliveries to a subscriber: redeliveries, an activity of its handler, or the number of events that it gets at once.
 
 use netsplit_base::time::Instant;
+use netsplit_engine::plan::Shape;
 use netsplit_engine::plan::timetable::settings_at;
 use netsplit_machines::events::DeliveryOrder;
 use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place, Witness, words};
@@ -15,7 +16,7 @@ use super::deliveries::{Delivery, collect_deliveries};
 const MIN_USED_RATIO: f64 = 0.6;
 
 impl TracedRun<'_> {
-    fn deliveries_on(&self, route: u16) -> impl Iterator<Item = &Delivery> {
+    pub(super) fn deliveries_on(&self, route: u16) -> impl Iterator<Item = &Delivery> {
         let all =
             self.deliveries.get_or_init(|| collect_deliveries(&self.plan.shape, self.recording));
         all.iter().filter(move |delivery| delivery.route == route)
@@ -146,4 +147,15 @@ impl TracedRun<'_> {
         ];
         is_binding.then(|| (Mechanism::DeliveryLimit.on(route), clause))
     }
+}
+
+/// The clause for the last delivery of an event.
+pub(super) fn last_delivery(shape: &Shape, subscription: Subscription) -> Option<Sentence> {
+    let Subscription { route, settings, .. } = subscription;
+    let count = settings.deliveries?;
+    let broker = words::Site::new(shape, Place::Call(route), false).caller();
+    let attempts = Quantity::count(count.into(), "delivery attempt");
+    let pause = (count > 1 && settings.pause.0 > 0)
+        .then(|| sentence![",", Quantity::exact(settings.pause), "apart"]);
+    Some(sentence![broker, verb("gives", "gave"), "up after", attempts, pause])
 }

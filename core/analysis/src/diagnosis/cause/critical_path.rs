@@ -93,6 +93,11 @@ impl<'a> TracedRun<'a> {
         shape.topology.nodes[usize::from(shape.routes[usize::from(route)].from)].first
     }
 
+    /// The process that made a call.
+    pub(super) fn caller_of(&self, journey: &CallTree, call: &Call) -> u32 {
+        calling_task(journey, call).map_or(self.first_caller(call.route), |task| task.process)
+    }
+
     /// The activity that takes most of the time at one node or on one route, and the place of its longest segment.
     pub(super) fn dominant_delay(&self, segments: &[Segment]) -> Option<(Delay, Place)> {
         let key = |segment: &Segment| (segment.delay, segment.place.of_node(&self.plan.shape));
@@ -155,12 +160,8 @@ impl<'a> TracedRun<'a> {
         attempt: &Attempt,
         to: Instant,
     ) -> Vec<Segment> {
-        let calling_task = journey.tasks.iter().find(|task| {
-            task.calls.iter().any(|index| std::ptr::eq(&raw const journey.calls[*index], call))
-        });
-        let caller = calling_task.map_or(self.first_caller(call.route), |task| task.process);
         let mut path = self.path_builder(journey);
-        path.add_attempt(call, attempt, caller, (attempt.sent, to));
+        path.add_attempt(call, attempt, self.caller_of(journey, call), (attempt.sent, to));
         path.segments
     }
 
@@ -212,6 +213,12 @@ impl<'a> TracedRun<'a> {
             depth_left: usize::MAX,
         }
     }
+}
+
+/// The task that waits for a call.
+pub(super) fn calling_task<'t>(journey: &'t CallTree, call: &Call) -> Option<&'t Task> {
+    let is_call = |index: &usize| std::ptr::eq(&raw const journey.calls[*index], call);
+    journey.tasks.iter().find(|task| task.calls.iter().any(is_call))
 }
 
 /// A critical path under construction.

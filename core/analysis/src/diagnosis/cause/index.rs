@@ -2,6 +2,7 @@
 
 use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
+use netsplit_base::topology::NodeShape;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{CommitmentChange, Observed, ReplicaRole};
@@ -89,6 +90,17 @@ impl<'a> ObservationIndex<'a> {
             .into_iter()
             .flatten()
             .any(|(end, duration)| from <= *end && *end <= to + *duration)
+    }
+
+    /// The term and the process of each replica that has become a leader by `at`.
+    pub(super) fn leaders(&self, store: &NodeShape, at: Instant) -> Vec<(u32, u32)> {
+        let mut leaders = Vec::new();
+        for process in store.processes() {
+            let changes = self.role_changes.get(&process).into_iter().flatten();
+            let wins = changes.filter(|change| change.0 <= at && change.1 == ReplicaRole::Leader);
+            leaders.extend(wins.map(|(.., term)| (*term, process)));
+        }
+        leaders
     }
 
     /// The term in which a process considers itself the leader.

@@ -5,19 +5,16 @@ use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place, Witness};
+use netsplit_scenario::cause::{Cause, Delay, Harm, Mechanism, Place, Witness};
 
 use super::attribution::awaited_calls;
-use super::call_tree::{Attempt, Call, CallTree, Task};
+use super::call_tree::{Attempt, Call, CallTree};
 use super::change::most_common;
 use super::conditions::node_of;
 use super::critical_path::TracedRun;
 
 /// The number of times that a cause is followed to another request or attempt.
-const MAX_DEPTH: u32 = 8;
-
-/// A callee is full if an attempt spends this fraction of its time in the callee's queue.
-const MIN_QUEUED_RATIO: f64 = 0.05;
+pub(super) const MAX_DEPTH: u32 = 8;
 
 /// A node is out of CPU if it uses this ratio of its capacity.
 const CPU_SATURATION: f64 = 0.9;
@@ -45,6 +42,12 @@ impl TracedRun<'_> {
                 self.thread_holder(journey, process, depth)
             }
             (_, Some(Delay::Work), Place::Process(process)) => self.cpu_shortage(journey, process),
+            (_, Some(delay @ (Delay::Network | Delay::Replication)), Place::Call(route)) => {
+                Some(vec![self.moved_leader(journey, route, delay)?])
+            }
+            (Mechanism::Failed(Outcome::NotLeader) | Mechanism::UnreplicatedTail, ..) => {
+                Some(vec![self.former_leader(journey, node)?])
+            }
             (Mechanism::Failed(Outcome::BreakerOpen), _, Place::Call(route)) => {
                 let at = journey.calls.iter().rfind(|call| call.route == route)?.from;
                 let failures = self.sent_attempts(route).filter(|(.., attempt)| {
@@ -114,30 +117,6 @@ impl TracedRun<'_> {
             .then(|| vec![Mechanism::CpuSaturated.at(process)])
     }
 
-    /// The reasons why an attempt holds a connection or a permit of a route at an instant, the nearest first.
-    fn connection_holder(&self, route: u16, at: Instant, depth: u32) -> Option<Vec<Cause>> {
-        let (journey, call, attempt) = self
-            .sent_attempts(route)
-            .find(|(.., attempt)| (attempt.sent..attempt.over).contains(&at))?;
-        let end = end_or(attempt.over, at);
-        let segments = self.attempt_segments(journey, call, attempt, end);
-        let (delay, place) = self.dominant_delay(&segments)?;
-        let cause = Cause { mechanism: Mechanism::Spent(delay), place };
-        // More connections would only lengthen the queue of a full callee.
-        let queue = segments.iter().find(|segment| {
-            segment.delay == Delay::Queue
-                && segment.duration > end.since(attempt.sent).scaled(MIN_QUEUED_RATIO)
-        });
-        if let Some(queue) = queue.filter(|_| is_ordinary(cause)) {
-            let cause = Cause { mechanism: Mechanism::Spent(Delay::Queue), place: queue.place };
-            return Some(self.chain(journey, cause, depth));
-        }
-        // An ordinary call in flight does not show that it has made another wait.
-        Some(self.chain(journey, cause, depth)).filter(|chain| {
-            !matches!(chain[..], [only] if is_ordinary(only) && slowdown(self.plan, only, at).is_none())
-        })
-    }
-
     /// The route on which most of these requests call a node.
     pub(super) fn route_into(&self, node: u16, witnesses: &[Witness]) -> Option<u16> {
         let journeys = witnesses.iter().filter_map(|witness| self.request_trace(witness.request?));
@@ -147,7 +126,7 @@ impl TracedRun<'_> {
     }
 
     /// The traced attempts that were sent on a route.
-    fn sent_attempts(&self, route: u16) -> impl Iterator<Item = (&CallTree, &Call, &Attempt)> {
+    pub(super) fn sent_attempts(&self, route: u16) -> impl Iterator<Item = (&CallTree, &Call, &Attempt)> {
         self.request_traces.values().flat_map(move |journey| {
             let calls = journey.calls.iter().filter(move |call| call.route == route);
             calls.flat_map(move |call| {
@@ -158,7 +137,7 @@ impl TracedRun<'_> {
     }
 
     /// A cause, followed by its roots.
-    fn chain(&self, journey: &CallTree, cause: Cause, depth: u32) -> Vec<Cause> {
+    pub(super) fn chain(&self, journey: &CallTree, cause: Cause, depth: u32) -> Vec<Cause> {
         [vec![cause], self.roots(journey, cause, depth + 1).unwrap_or_default()].concat()
     }
 
@@ -176,88 +155,19 @@ impl TracedRun<'_> {
         timeout.into_iter().chain(self.chain(journey, cause, depth)).collect()
     }
 
-    /// The reasons why a call takes long, the nearest first. An unfinished call counts until `at`.
-    fn wait_chain(
-        &self,
-        journey: &CallTree,
-        call: &Call,
-        caller: u32,
-        at: Instant,
-        depth: u32,
-    ) -> Option<Vec<Cause>> {
-        let cause = self.wait_cause(journey, call, caller, end_or(call.to, at))?;
-        Some(self.chain(journey, cause, depth))
-    }
-
     /// True if an attempt lasted exactly as long as the timeout of its route. A deadline can end it sooner.
     fn is_timed_out(&self, call: &Call, attempt: &Attempt) -> bool {
         let timeout = settings_at(self.plan, attempt.sent).routes[usize::from(call.route)].timeout;
         attempt.outcome == Some(Outcome::Timeout) && timeout == Some(attempt.over - attempt.sent)
     }
 
-    /// What one of the tasks does that hold the threads of a process while a request waits for one, or is turned away.
-    fn thread_holder(&self, waiter: &CallTree, process: u32, depth: u32) -> Option<Vec<Cause>> {
-        let attempts = waiter.calls.iter().flat_map(|call| &call.attempts);
-        let waits = attempts.filter(|attempt| attempt.to == Some(process)).map(|attempt| {
-            let end = attempt.over.min(self.recording.end);
-            let task = attempt.task.map(|task| &waiter.tasks[task]);
-            task.map_or((attempt.sent, end), |task| (task.entered, task.begun.min(end)))
-        });
-        let (from, to) = waits.max_by_key(|(from, to)| to.since(*from))?;
-        let at = from + to.since(from).scaled(0.5);
-        let holders = self.request_traces.values().flat_map(|journey| {
-            let tasks = journey.tasks.iter().filter(|task| {
-                task.process == process
-                    && (task.begun..task.left).contains(&at)
-                    && self.crash_time(task, at).is_none()
-            });
-            tasks.map(move |task| (journey, task))
-        });
-        let holders: Vec<_> = holders.collect();
-        // Each waiter looks at another thread, so that together they sample all threads.
-        let (journey, task) = holders[(waiter.request as usize).checked_rem(holders.len())?];
-        Some(self.holder_chain(journey, task, end_or(task.left, to), depth))
-    }
-
-    /// The reasons why a task holds its thread until `end`, the nearest first.
-    fn holder_chain(
+    /// The policies that turn one occurrence of a cause into a harm, which shows at `origin`; `None` if its request is not traced.
+    pub(super) fn policies_after(
         &self,
-        journey: &CallTree,
-        task: &Task,
-        end: Instant,
-        depth: u32,
-    ) -> Vec<Cause> {
-        let duration = |call: &Call| call.to.min(end).since(call.from).0;
-        let calls = task.calls.iter().map(|call| &journey.calls[*call]);
-        if let Some(call) = calls.clone().max_by_key(|call| duration(call))
-            && 2 * calls.filter(|other| other.route == call.route).map(duration).sum::<u64>()
-                > end.since(task.begun).0
-        {
-            let roots = self.wait_chain(journey, call, task.process, end, depth);
-            return [vec![Mechanism::HeldThreads.on(call.route)], roots.unwrap_or_default()]
-                .concat();
-        }
-        let activity = self.dominant_delay(&self.thread_segments(journey, task, end));
-        let activity =
-            activity.map(|(delay, place)| Cause { mechanism: Mechanism::Spent(delay), place });
-        let mut chain = activity.map_or_else(Vec::new, |cause| self.chain(journey, cause, depth));
-        chain.retain(|cause| Some(*cause) != activity || !is_ordinary(*cause));
-        chain.insert(0, Mechanism::BusyThreads.at(task.process));
-        let retried = journey.calls.iter().find(|call| {
-            call.attempts.windows(2).any(|pair| {
-                pair[0].outcome != Some(Outcome::NotLeader)
-                    && pair[0].over <= pair[1].sent
-                    && pair[1]
-                        .task
-                        .is_some_and(|index| std::ptr::eq(&raw const journey.tasks[index], task))
-            })
-        });
-        chain.extend(retried.map(|call| Mechanism::RetryLoad.on(call.route)));
-        chain
-    }
-
-    /// The call policies that turn one occurrence of a cause into a harm; `None` if its request is not traced.
-    pub(super) fn policies_after(&self, cause: Cause, witness: Witness) -> Option<Vec<Cause>> {
+        cause: Cause,
+        (harm, origin): (Harm, Place),
+        witness: Witness,
+    ) -> Option<Vec<Cause>> {
         let journey = self.request_trace(witness.request?)?;
         let timed_out = journey.calls.iter().find(|call| {
             call.attempts.iter().any(|attempt| {
@@ -280,12 +190,37 @@ impl TracedRun<'_> {
         let denied = journey.calls.iter().find(|call| {
             is_transient && self.denied_retries.contains(&(journey.request, call.route))
         });
+        let repeated = self.repeated_call(journey, origin).filter(|(_, [first, next])| {
+            harm == Harm::Duplicates && first.over <= next.sent
+        });
         let policies = [
             (Mechanism::CallTimeout, timed_out),
             (Mechanism::RevisitedHost, awaited_calls(journey).find(is_revisited)),
             (Mechanism::RetryDenied, denied),
+            (Mechanism::RepeatedWrite, repeated.map(|(call, _)| call)),
         ];
-        Some(policies.iter().filter_map(|(policy, call)| Some(policy.on((*call)?.route))).collect())
+        let policies = policies.iter().filter_map(|(policy, call)| Some(policy.on((*call)?.route)));
+        let is_cut_off = cause.mechanism.is_stall()
+            || matches!(cause.mechanism, Mechanism::Down | Mechanism::Minority);
+        let former_leader = self.former_leader(journey, cause.place.node(&self.plan.shape));
+        let is_torn = matches!(harm, Harm::UnpublishedRows | Harm::PhantomEvents);
+        let dual_write = self.dual_writer(journey, origin).filter(|_| is_torn);
+        let policies = former_leader.filter(|_| is_cut_off).into_iter().chain(policies);
+        Some(policies.chain(dual_write).collect())
+    }
+
+    /// The service of a request that calls both a database and a broker, unless that database has an outbox.
+    fn dual_writer(&self, journey: &CallTree, database: Place) -> Option<Cause> {
+        let shape = &self.plan.shape;
+        let callees = |place: Place| {
+            let routes = shape.routes_of[usize::from(place.node(shape))].iter();
+            routes.map(|route| shape.routes[usize::from(*route)].to)
+        };
+        let publishes = |place| callees(place).any(|to| shape.topology.nodes[usize::from(to)].kind == "broker");
+        let writer = journey.tasks.iter().map(|task| Place::Process(task.process)).find(|place| {
+            publishes(*place) && callees(*place).any(|to| to == database.node(shape))
+        })?;
+        (!publishes(database)).then_some(Cause { mechanism: Mechanism::DualWrite, place: writer })
     }
 
     /// True if a failed call went back to a replica that was down or paused, and left a running replica untried.
@@ -308,7 +243,8 @@ impl TracedRun<'_> {
 
 /// True if the recording shows a mechanism, but only a trace shows the failure behind it.
 pub(super) fn has_traced_root(mechanism: Mechanism) -> bool {
-    mechanism.follows_failed_attempt() || mechanism == Mechanism::UncompensatedStep
+    mechanism.follows_failed_attempt()
+        || matches!(mechanism, Mechanism::UncompensatedStep | Mechanism::UnreplicatedTail)
 }
 
 /// True for time that every request spends.
@@ -336,7 +272,3 @@ pub(super) fn slowdown(plan: &Plan, cause: Cause, at: Instant) -> Option<&Planne
     })
 }
 
-/// The end of an activity, or `otherwise` if the trace does not show it.
-fn end_or(end: Instant, otherwise: Instant) -> Instant {
-    if end == Instant::NEVER { otherwise } else { end }
-}

@@ -16,8 +16,10 @@ mod difference;
 mod events;
 mod failures;
 mod groups;
+mod holders;
 mod index;
 mod lag;
+mod leaders;
 mod links;
 mod policies;
 #[cfg(test)]

@@ -7,38 +7,47 @@ use super::cures::Class;
 use super::leads::candidates;
 use super::retune;
 use super::trials::{Grade, TestedFix, Trial, Trials};
-use crate::diagnosis::cause::change::Blame;
 use crate::distinct::distinct;
 
-/// Blames a setting that `fix` has to change for the target at `index`, or another whose retuning is enough, or else a policy without which the target
-/// is met. `tried` are the candidates that have already run.
+/// The number of seeds on which a setting is tested, and the number of those on which it must matter.
+const MAX_SEEDS: u32 = 6;
+const MIN_SEEDS: usize = 2;
+
+/// Blames a setting that `fix` has to change for the target at `index`, or another whose retuning is enough. `tried` are the candidates that have
+/// already run.
 pub(super) fn blame(
     trials: &Trials<'_>,
     index: usize,
     fix: Option<&TestedFix>,
     partial_fix: Option<&Candidate>,
     tried: &[Candidate],
-) -> Option<Blame> {
-    let target = &trials.goal.targets[index];
+) -> Option<Sentence> {
     let trial = trials.unchanged().marks[index].weakness;
-    let is_last_resort = fix.is_none_or(|fix| fix.candidate.class() > Class::Redundancy);
-    let blame = fix.and_then(|fix| in_fix(trials, index, fix, trial));
-    blame
+    fix.and_then(|fix| in_fix(trials, index, fix, trial))
         .or_else(|| beside_fix(trials, index, trial, tried))
-        .or_else(|| in_partial_fix(trials, partial_fix?))
-        .map(Blame::Value)
-        .or_else(|| {
-            (is_last_resort && !target.check.is_about_data())
-                .then(|| retune::removal::blame(trials, target, trial).map(Blame::Presence))?
-        })
+        .or_else(|| in_partial_fix(trials, index, partial_fix?, trial))
+}
+
+/// True if the design `with` is better than `without` on the first seeds on which that misses the target.
+///
+/// Any change shifts the timing of a run, so on one seed it may merely have changed who wins an election.
+fn holds_on_seeds(trials: &Trials<'_>, index: usize, designs: [&Candidate; 2], first: Trial) -> bool {
+    let target = &trials.goal.targets[index];
+    let gains = (0..MAX_SEEDS).filter_map(|offset| {
+        let trial = Trial::as_written(first.seed.wrapping_add(offset));
+        let without = trials.run(designs[0], trial).filter(|it| target.gap(&it.runs[0]) > 0.0)?;
+        let with = &trials.run(designs[1], trial)?.runs[0];
+        Some(target.gap(with) <= 0.0 || target.check.is_clearly_better(with, &without.runs[0]))
+    });
+    let gains: Vec<_> = gains.take(MIN_SEEDS + 1).collect();
+    gains.len() >= MIN_SEEDS && !gains.contains(&false)
 }
 
 fn in_fix(trials: &Trials<'_>, index: usize, fix: &TestedFix, trial: Trial) -> Option<Sentence> {
-    let target = &trials.goal.targets[index];
     let blames = fix.candidate.steps.iter().enumerate().filter_map(|(position, step)| {
         let sentence = retune::words::blame(trials, step)?;
-        let rest = fix.candidate.without(position);
-        rest.is_none_or(|rest| !trials.meets(target, &rest, trial)).then_some(sentence)
+        let rest = fix.candidate.without(position).unwrap_or_default();
+        holds_on_seeds(trials, index, [&rest, &fix.candidate], trial).then_some(sentence)
     });
     let blames = distinct(blames);
     // If it takes more changes than these, no single setting is the mistake.
@@ -47,10 +56,16 @@ fn in_fix(trials: &Trials<'_>, index: usize, fix: &TestedFix, trial: Trial) -> O
 }
 
 /// A setting of the measured mechanism is at fault if its retuning alone helps most.
-fn in_partial_fix(trials: &Trials<'_>, candidate: &Candidate) -> Option<Sentence> {
+fn in_partial_fix(
+    trials: &Trials<'_>,
+    index: usize,
+    candidate: &Candidate,
+    trial: Trial,
+) -> Option<Sentence> {
     let [step] = &candidate.steps[..] else { return None };
-    (step.retuning()?.is_relevant && candidate.class() == Class::Policy)
-        .then(|| retune::words::blame(trials, step))?
+    let is_suspect = step.retuning()?.is_relevant && candidate.class() == Class::Policy;
+    let sentence = is_suspect.then(|| retune::words::blame(trials, step))??;
+    holds_on_seeds(trials, index, [&Candidate::default(), candidate], trial).then_some(sentence)
 }
 
 /// A wrong setting can pass too, so this one must belong to the measured mechanism, or fail without any fault, and its new value must last.
@@ -69,6 +84,8 @@ fn beside_fix(
         let passes = (tried.contains(candidate) || trials.reruns.can_afford(1, 1.0))
             && trials.meets(target, candidate, trial);
         let tested = passes.then(|| trials.test(candidate, index + 1))??;
-        (tested.marks[index].grade >= Grade::Lasting).then_some(sentence)
+        (tested.marks[index].grade >= Grade::Lasting
+            && holds_on_seeds(trials, index, [&Candidate::default(), candidate], trial))
+        .then_some(sentence)
     })
 }

@@ -15,7 +15,6 @@ use super::side_effects::Objection;
 use super::trials::{Grade, TestedFix, Trial, Trials};
 use super::{Candidate, mitigation};
 use crate::diagnosis::CauseChain;
-use crate::diagnosis::cause::change::Blame;
 use crate::diagnosis::goal::Target;
 use crate::guidance::simulator::{Run, Sample};
 
@@ -43,7 +42,7 @@ pub(crate) struct SearchResult {
     /// The objections to the changes that met a target, each with its index.
     pub(super) objections: Vec<(usize, Objection)>,
     /// For each target, the sentence on the user's setting that the reruns have shown to cause its failure.
-    blames: Vec<Option<Blame>>,
+    blames: Vec<Option<Sentence>>,
     pub(crate) tried_count: usize,
     /// The path of a trigger's strength or length.
     pub(super) trigger_setting: Option<String>,
@@ -62,7 +61,7 @@ impl SearchResult {
         let blame = self.blames.get(index).and_then(Option::as_ref);
         match (blame, chain) {
             (Some(blame), Some(chain)) => Some(chain.with_setting(blame)),
-            (blame, chain) => blame.map(Blame::sentence).or(chain.map(|chain| chain.text.clone())),
+            (blame, chain) => blame.cloned().or(chain.map(|chain| chain.text.clone())),
         }
     }
 

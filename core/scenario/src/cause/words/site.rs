@@ -3,6 +3,7 @@
 use netsplit_engine::plan::Shape;
 
 use crate::cause::Place;
+use crate::scenario::phrase::region_title;
 use crate::sentence;
 use crate::sentence::{Names, NodeName, Piece, Sentence};
 
@@ -143,6 +144,13 @@ impl<'a> Site<'a> {
             replicas @ Piece::Replicas(..) => sentence!["the queue at", replicas],
             owner => sentence![owner, Piece::Possessive, "queue"],
         }
+    }
+
+    /// The name of the region of a process; `None` for a call.
+    pub fn region(self) -> Option<String> {
+        let Place::Process(process) = self.place else { return None };
+        let region = self.shape.topology.processes[process as usize].zone.split('/').next()?;
+        Some(format!("the {} region", region_title(region)))
     }
 
     /// The rate limit that a node or a call policy enforces here.

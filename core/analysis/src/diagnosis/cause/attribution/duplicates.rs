@@ -2,10 +2,10 @@
 
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_replay::figures::request::call_tree::{Attempt, Call, CallTree};
-use netsplit_scenario::cause::{Cause, Delay, Mechanism};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place};
 
 use super::reaches_processes;
-use crate::diagnosis::cause::conditions::{node_of, outage_delay};
+use crate::diagnosis::cause::conditions::outage_delay;
 use crate::diagnosis::cause::critical_path::TracedRun;
 
 impl TracedRun<'_> {
@@ -16,21 +16,23 @@ impl TracedRun<'_> {
         journey: &CallTree,
         executor: u32,
     ) -> Option<Cause> {
-        let processes = node_of(self.plan, executor).processes();
-        let direct_cause = journey.calls.iter().enumerate().find_map(|(index, call)| {
-            let mut delivered_attempts = call
-                .attempts
-                .iter()
-                .filter(|attempt| reaches_processes(journey, attempt, &processes));
-            match (delivered_attempts.next()?, delivered_attempts.next()) {
-                (first, Some(second)) => {
-                    Some(self.retry_cause(request, journey, call, [first, second]))
-                }
-                (_, None) => self.resend_cause(journey, index),
-            }
-        });
-        direct_cause.or_else(|| {
-            (1..journey.calls.len()).find_map(|index| self.resend_cause(journey, index))
+        let retried = self.repeated_call(journey, Place::Process(executor));
+        let retry = retried.map(|(call, pair)| self.retry_cause(request, journey, call, pair));
+        retry.or_else(|| (1..journey.calls.len()).find_map(|call| self.resend_cause(journey, call)))
+    }
+
+    /// The first call with two attempts that both reach a node, and those attempts.
+    pub(in crate::diagnosis::cause) fn repeated_call<'t>(
+        &self,
+        journey: &'t CallTree,
+        executor: Place,
+    ) -> Option<(&'t Call, [&'t Attempt; 2])> {
+        let shape = &self.plan.shape;
+        let processes = shape.topology.nodes[usize::from(executor.node(shape))].processes();
+        journey.calls.iter().find_map(|call| {
+            let attempts = call.attempts.iter();
+            let mut delivered = attempts.filter(|it| reaches_processes(journey, it, &processes));
+            Some((call, [delivered.next()?, delivered.next()?]))
         })
     }
 

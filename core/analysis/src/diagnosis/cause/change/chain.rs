@@ -4,6 +4,7 @@
 //! there and more could be served. One replica is named, with the load balancing that feeds it, only if it differs from its peers. Equal parts are one cause.
 
 mod barriers;
+mod holdings;
 mod story;
 mod text;
 
@@ -15,8 +16,10 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::cause::{Cause, Factor, Harm, Mechanism, Place, Witness, words};
 use netsplit_scenario::sentence::Sentence;
 
+use super::super::backlog::last_delivery;
 use super::super::critical_path::TracedRun;
 use super::super::groups::stratified_sample;
+use super::super::holders::Holding;
 use super::super::links::has_traced_root;
 use super::Attribution;
 use super::harms::main_growth;
@@ -52,6 +55,8 @@ pub struct CauseChain {
     story: story::Story,
     /// The trigger with which the text opens, if the root is elsewhere.
     occasion: Option<Sentence>,
+    /// True if the root is the effect of a fault that the text must not state twice, such as a partition.
+    starts_at_fault: bool,
     /// The root and its effect in one short sentence, for a figure.
     pub headline: String,
     /// The harm; `None` for a latency.
@@ -64,7 +69,7 @@ pub struct CauseChain {
 
 impl CauseChain {
     /// The text with one more sentence, about a setting that is at fault. It still starts at the root and ends at the victims.
-    pub(crate) fn with_setting(&self, setting: &Blame) -> Sentence {
+    pub(crate) fn with_setting(&self, setting: &Sentence) -> Sentence {
         self.story.text(self.occasion.as_ref(), Some(setting))
     }
 
@@ -73,25 +78,10 @@ impl CauseChain {
     /// The reruns have shown that the harm needs the trigger, so that much is certain even if the chain does not reach it.
     #[must_use]
     pub(crate) fn starting_at(mut self, triggers: &Triggers) -> Self {
-        let is_reached = self.story.root_nodes().any(|node| triggers.nodes.contains(node));
+        let is_reached = self.starts_at_fault || self.story.root_nodes().any(|node| triggers.nodes.contains(node));
         self.occasion = triggers.occasion.clone().filter(|_| !is_reached);
         self.text = self.story.text(self.occasion.as_ref(), None);
         self
-    }
-}
-
-/// A sentence on a setting of the user's that is at fault.
-pub(crate) enum Blame {
-    /// It says what is wrong with the setting's value.
-    Value(Sentence),
-    /// It gives the result without the setting.
-    Presence(Sentence),
-}
-
-impl Blame {
-    pub(crate) fn sentence(&self) -> Sentence {
-        let (Self::Value(text) | Self::Presence(text)) = self;
-        text.clone().without_stop().stop()
     }
 }
 
@@ -102,12 +92,16 @@ type Link = (Cause, bool);
 #[derive(Clone, Default, Debug)]
 pub(super) struct Links {
     before: Vec<Link>,
-    /// The load balancing or the limit on deliveries that lets the harm through, and its clause.
+    /// The work that holds the threads or the connections, for each of those links.
+    holdings: Vec<Holding>,
+    /// The load balancing, or the limit on deliveries, that lets the harm through, and its clause.
     exposure: Option<(Cause, Sentence)>,
     /// The route on which the victims reach the node of the root.
     entry: Option<u16>,
     /// The topic of the harmed events.
     topic: Option<String>,
+    /// The place where the harm shows.
+    origin: Option<Place>,
     after: Vec<Link>,
     /// True if most victims get a response, so that a timeout is not the client's.
     is_answered: bool,
@@ -116,8 +110,10 @@ pub(super) struct Links {
 }
 
 impl Links {
+    /// True if the partitions of a topic or the threads of its subscriber hold its events back.
     fn has_delivery_limit(&self) -> bool {
-        self.exposure.as_ref().is_some_and(|(cause, _)| cause.mechanism == Mechanism::DeliveryLimit)
+        let mechanism = self.exposure.as_ref().map(|(cause, _)| cause.mechanism);
+        matches!(mechanism, Some(Mechanism::DeliveryLimit | Mechanism::BusyThreads))
     }
 }
 
@@ -155,6 +151,8 @@ impl Profile {
         let story = self.describe(id, &main, &links);
         Some(CauseChain {
             subject: id.to_owned(),
+            starts_at_fault: !barriers::is_outage(causes[0].mechanism)
+                && !self.faults_behind(causes[0], &main.witnesses).is_empty(),
             causes,
             text: story.text(None, None),
             story,
@@ -290,7 +288,9 @@ impl Profile {
         for (_, is_exact) in &mut before {
             *is_exact &= part.cause.mechanism != Mechanism::Failed(Outcome::BreakerOpen);
         }
-        let after = follow(&|witness| harm.and_then(|_| run.policies_after(part.cause, witness)));
+        let scope = split_metric_id(id).1;
+        let origin = harm.and_then(|harm| self.origin_of((harm, scope), part.cause));
+        let after = follow(&|witness| run.policies_after(part.cause, harm.zip(origin)?, witness));
         let requests = sample
             .iter()
             .filter_map(|witness| run.recording.operations.get(witness.request? as usize));
@@ -305,14 +305,17 @@ impl Profile {
         let balancing = chain
             .filter(is_at_one_replica)
             .find_map(|(cause, _)| run.balancing_behind(cause, &witnesses));
-        let origin =
-            harm.and_then(|harm| self.origin_of((harm, split_metric_id(id).1), part.cause));
-        let origin = origin.filter(|_| harm.is_some_and(Harm::is_per_topic));
-        let subscription =
-            origin.and_then(|origin| run.subscription(origin, split_metric_id(id).1, &witnesses));
-        let limit = subscription
-            .filter(|_| harm == Some(Harm::Backlog))
-            .and_then(|subscription| run.delivery_limit(subscription, part.cause, &witnesses));
+        let subscription = origin
+            .filter(|_| harm.is_some_and(Harm::is_per_topic))
+            .and_then(|origin| run.subscription(origin, scope, &witnesses));
+        let limit = subscription.and_then(|found| match part.cause.mechanism {
+            Mechanism::DeadLetter => Some((part.cause, last_delivery(&self.plan.shape, found)?)),
+            _ if harm != Some(Harm::Backlog) => None,
+            _ => run.delivery_limit(found, part.cause, &witnesses).or_else(|| {
+                let holding = run.full_subscriber(found.route, part.cause, &sample)?;
+                Some((holding.cause, self.busy_clause(&holding, &sample, false)))
+            }),
+        });
         let root = before.first().map_or(part.cause, |(cause, _)| *cause);
         let is_leading = |witness: &&Witness| {
             matches!(root.place, Place::Process(process)
@@ -324,6 +327,8 @@ impl Profile {
             topic: subscription.map(|found| self.plan.shape.topic_name(found.topic).to_string()),
             is_answered: 2 * answered.count() > sample.len(),
             is_root_leader: 2 * sample.iter().filter(is_leading).count() > sample.len(),
+            holdings: before.iter().map(|(cause, _)| run.holding(*cause, &sample)).collect(),
+            origin,
             before,
             after,
         }

@@ -39,7 +39,6 @@ mod tally;
 use netsplit_scenario::cause::{Cause, Witness};
 use netsplit_scenario::sentence::Sentence;
 
-pub(crate) use chain::Blame;
 pub use chain::CauseChain;
 pub(super) use chain::most_common;
 pub(crate) use profile::focus::FocusedProfiler;

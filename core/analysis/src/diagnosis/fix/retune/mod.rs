@@ -1,9 +1,7 @@
 //! Tests the user's own policies as suspects: each setting of the failing flow gets its default, a few rungs of its usual range, or another option.
 //!
-//! `settings` chooses the settings, `values` their other values, and `words` says what is wrong with one. `removal` finds a policy without which
-//! a check passes, which shows a cause but is no fix.
+//! `settings` chooses the settings, `values` their other values, and `words` says what is wrong with one.
 
-pub(super) mod removal;
 mod settings;
 mod values;
 pub(super) mod words;

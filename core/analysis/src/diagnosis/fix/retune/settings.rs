@@ -59,7 +59,7 @@ impl Setting<'_> {
 }
 
 /// The calls and nodes between the users and the causes, the nearest to a cause first. Without a cause, all are suspects.
-pub(super) fn way(system: &System<'_>, causes: &[Cause]) -> (Vec<u16>, Vec<u16>) {
+fn way(system: &System<'_>, causes: &[Cause]) -> (Vec<u16>, Vec<u16>) {
     let shape = &system.plan.shape;
     let mut nodes = distinct(causes.iter().map(|cause| cause.place.node(shape)));
     if causes.is_empty() {

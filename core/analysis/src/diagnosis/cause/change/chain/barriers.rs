@@ -74,8 +74,8 @@ impl Profile {
                     }
                 })
             }
-            (Mechanism::BusyThreads, _) => {
-                sentence![self.threads(link, witnesses, false), "are busy"]
+            (Mechanism::FormerLeader, _) => {
+                sentence![words::state(cause.mechanism, at)?, self.stale_address(cause, witnesses)]
             }
             (_, Some(Delay::Leaderless(Vacancy::Failover))) => {
                 sentence![at.node(), HAS, "no leader until failover promotes a follower"]
@@ -108,24 +108,12 @@ impl Profile {
         ])
     }
 
-    /// The noun phrase for the threads of the node of a cause, or of its saturated replicas. `is_named` is true if a pronoun can stand for the node.
-    pub(super) fn threads(
-        &self,
-        link @ (cause, _): Link,
-        witnesses: &[Witness],
-        is_named: bool,
-    ) -> Sentence {
-        let index = usize::from(cause.place.node(&self.plan.shape));
-        let is_single = self.plan.shape.topology.nodes[index].members() == 1;
-        let count = settings_at(&self.plan, typical_time(witnesses)).nodes[index].pool.slots;
-        let threads = match count.filter(|count| is_single && *count > 1) {
-            Some(count) => sentence![Quantity::count(count.into(), "thread")],
-            None => "threads".into(),
-        };
-        if is_named && self.saturated_replicas(cause).is_none() {
-            return sentence!["all of its", threads];
-        }
-        sentence!["all", threads, "of", self.site(link, witnesses).node()]
+    /// The words for what binds the calls of a route to a replica.
+    fn stale_address(&self, cause: Cause, witnesses: &[Witness]) -> Option<&'static str> {
+        let Place::Call(route) = cause.place else { return None };
+        let call = &settings_at(&self.plan, typical_time(witnesses)).routes[usize::from(route)];
+        let pool = call.has_pool.then_some("over its pooled connections");
+        pool.or(call.dns_ttl.map(|_| "at its cached DNS address"))
     }
 
     /// The words that give the value of an expired timeout, if it is the same throughout the run.

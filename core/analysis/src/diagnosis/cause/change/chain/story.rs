@@ -3,8 +3,6 @@
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Sentence;
 
-use super::Blame;
-
 /// The most words of a cause.
 const MAX_WORDS: usize = 50;
 
@@ -30,8 +28,8 @@ pub(super) enum Role {
 pub(super) struct Story {
     pub(super) causes: Vec<(Role, Sentence)>,
     pub(super) effect: Sentence,
-    /// The effect if it directly follows a clause on the threads for which the victims queue, in ever shorter forms.
-    pub(super) queued_effects: Vec<Sentence>,
+    /// The effect if it directly follows a clause on the threads for which the victims queue, and its joint.
+    pub(super) queued_effect: Option<(&'static str, Sentence)>,
     /// The words that end the effect with the client's timeout. A sentence on a setting replaces them.
     pub(super) timeout: Option<Sentence>,
     /// A sentence on the other causes of the result.
@@ -40,12 +38,21 @@ pub(super) struct Story {
 
 impl Story {
     /// The text, which starts with `occasion`. The sentence `setting` goes between the causes and their effect.
-    pub(super) fn text(&self, occasion: Option<&Sentence>, setting: Option<&Blame>) -> Sentence {
+    pub(super) fn text(&self, occasion: Option<&Sentence>, mut setting: Option<&Sentence>) -> Sentence {
         let mut story = self.clone();
         loop {
             let text = story.join(occasion, setting);
-            let fits = text.nominal_word_count() <= MAX_WORDS && story.causes.len() <= MAX_CLAUSES;
-            if fits || story.shorten().is_none() {
+            if text.nominal_word_count() <= MAX_WORDS && story.causes.len() <= MAX_CLAUSES {
+                return text;
+            }
+            // The fix names the setting too, so that goes before the threads do.
+            let has_shrunk = story.remark.take().is_some()
+                || story.remove_last(Role::Result)
+                || story.remove_last(Role::Condition)
+                || setting.take_if(|_| story.causes.len() > 1).is_some()
+                || story.queued_effect.take().is_some()
+                || story.remove_last(Role::Threads);
+            if !has_shrunk {
                 return text;
             }
         }
@@ -57,43 +64,34 @@ impl Story {
         first.nodes().map(|node| &node.key)
     }
 
-    /// Leaves out the least part; `None` if only the root is left.
-    fn shorten(&mut self) -> Option<()> {
-        if self.remark.take().is_some() {
-            return Some(());
-        }
-        let last_with =
-            |wanted| (1..self.causes.len()).rfind(|index| self.causes[*index].0 == wanted);
-        let index = [Role::Result, Role::Condition].into_iter().find_map(last_with);
-        if index.is_none() && self.queued_effects.len() > 1 {
-            self.queued_effects.remove(0);
-            return Some(());
-        }
-        self.causes.remove(index.or_else(|| last_with(Role::Threads))?);
-        Some(())
+    /// Leaves out the last clause with a role, unless that is the root. Returns true if there was one.
+    fn remove_last(&mut self, role: Role) -> bool {
+        let index = (1..self.causes.len()).rfind(|index| self.causes[*index].0 == role);
+        index.map(|index| self.causes.remove(index)).is_some()
     }
 
-    fn join(&self, occasion: Option<&Sentence>, setting: Option<&Blame>) -> Sentence {
-        let is_queued = self.causes.last().is_some_and(|(role, _)| *role == Role::Threads);
-        let effect = self.queued_effects.first().filter(|_| is_queued).unwrap_or(&self.effect);
+    fn join(&self, occasion: Option<&Sentence>, setting: Option<&Sentence>) -> Sentence {
+        let is_queued = self.causes.last().is_some_and(|(role, _)| *role == Role::Threads)
+            && (setting.is_none() || self.causes.len() > 2);
+        let queued_effect = self.queued_effect.clone().filter(|_| is_queued);
+        let (joint, effect) = queued_effect.unwrap_or(("as a result,", self.effect.clone()));
         let effect = sentence![effect, self.timeout.as_ref().filter(|_| setting.is_none())];
         let opening = occasion.map(|occasion| sentence![occasion, ","]);
         let (first, rest) = self.causes.split_at(self.causes.len().min(2));
         let causes = sentence![opening, join_clauses(first)];
         let joined = sentence![causes, (!first.is_empty()).then_some(", so"), effect].stop();
         let is_short = matches!(self.causes[..], [_] | [_, (Role::Condition, _)])
+            && !joint.is_empty()
             && !joined.has_detail()
             && joined.nominal_word_count() <= MAX_JOINED_WORDS;
-        let link = match setting {
-            Some(Blame::Value(problem)) => sentence![problem.clone().without_stop(), ", so"],
-            Some(presence) => sentence![presence.sentence(), "with it,"],
-            None => "as a result,".into(),
-        };
-        let setting = setting.map(Blame::sentence);
+        let link = setting.map_or(joint.into(), |it| sentence![it.clone().without_stop(), ", so"]);
         let text = match rest {
             _ if first.is_empty() => sentence![opening, setting, effect],
             _ if is_short && setting.is_none() => joined,
             [] => sentence![causes.stop(), link, effect],
+            _ if joint.is_empty() && setting.is_none() => {
+                sentence![causes.stop(), join_clauses(rest).stop(), effect]
+            }
             [_, (Role::Result | Role::Threads, _), ..] => {
                 sentence![causes.stop(), setting, join_clauses(rest), ", and", effect]
             }

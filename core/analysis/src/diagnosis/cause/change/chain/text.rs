@@ -3,10 +3,9 @@
 use netsplit_base::params::counted;
 use netsplit_base::result_names::split_metric_id;
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::cause::words::{self, Site, callouts};
-use netsplit_scenario::cause::{Cause, Delay, Harm, Mechanism, Place, Witness};
+use netsplit_scenario::cause::{Cause, Delay, Harm, Mechanism, Place, Work};
 use netsplit_scenario::censoring::{bound_prefix, has_lower_bound};
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::{IS, Piece, Quantity, Sentence};
@@ -14,7 +13,8 @@ use netsplit_scenario::sentence::{IS, Piece, Quantity, Sentence};
 use super::super::harms::{DOMINANT_RATIO, victims_phrase};
 use super::super::latency::LatencyBand;
 use super::super::profile::Profile;
-use super::barriers::{is_outage, typical_time, waiting_limit};
+use super::barriers::is_outage;
+use super::holdings::Spread;
 use super::story::{Role, Story};
 use super::{Link, Links, MainCause};
 use crate::diagnosis::cause::links::is_ordinary;
@@ -33,8 +33,15 @@ enum Reference {
     Cause,
     /// The threads for which the victims queue.
     Threads,
-    /// Those threads, in a cause that has no room for the time in their queue.
-    ThreadsBriefly,
+    /// Those threads, or connections, if other work holds them.
+    Shared(&'static str),
+}
+
+impl Reference {
+    fn shared_need(self) -> Option<Sentence> {
+        let Self::Shared(resource) = self else { return None };
+        Some(sentence!["need those", resource, "too, and"])
+    }
 }
 
 impl Profile {
@@ -42,9 +49,10 @@ impl Profile {
         let mechanism = main.part.cause.mechanism;
         let is_duration = self.duration_clause(id, main, Reference::Nothing).is_some();
         let mut chain = links.before.clone();
-        // The load does not exceed a limit whose burst is too small.
-        let is_replaced =
-            chain.last().is_some_and(|(root, _)| root.mechanism == Mechanism::SmallBurst);
+        // The load does not exceed a limit whose burst is too small, and a deposed leader is no leader.
+        let is_replaced = chain.last().is_some_and(|(root, _)| {
+            root.mechanism == Mechanism::SmallBurst || mechanism == Mechanism::Failed(Outcome::NotLeader)
+        });
         let is_own_root = main.harm.is_none()
             && chain.is_empty()
             && main.equals.is_empty()
@@ -61,7 +69,7 @@ impl Profile {
         let client_timeout = after.pop_if(|(cause, _)| self.is_client_timeout(*cause, main.harm));
         // The effect mentions a timeout only if no clause has, and the victims see it.
         let is_plain =
-            chain.iter().chain(&after).any(|(cause, _)| cause.mechanism == Mechanism::CallTimeout)
+            chain.iter().chain(&after).any(|(cause, _)| matches!(cause.mechanism, Mechanism::CallTimeout | Mechanism::RepeatedWrite))
                 || main.harm == Some(Harm::Failures) && links.is_answered;
         let mut causes = self.root_clauses(&chain, main, links);
         causes.extend(links.exposure.iter().map(|(_, clause)| (Role::Condition, clause.clone())));
@@ -84,15 +92,22 @@ impl Profile {
             self.duration_clause(id, main, reference)
                 .unwrap_or_else(|| self.harm_clause(id, main, links, (ending, reference)))
         };
-        let is_bystander = split_metric_id(id).1.is_some()
-            && chain.iter().any(|(cause, _)| cause.mechanism == Mechanism::HeldThreads);
-        let is_queued =
-            mechanism.delay() == Some(Delay::Queue) && (main.harm.is_some() || is_bystander);
-        let queued_effects = [Reference::Threads, Reference::ThreadsBriefly].map(effect);
+        let victims = split_metric_id(id).1;
+        let holders = links.holdings.iter().find(|holding| !holding.work.is_empty());
+        let is_bystander = victims.zip(holders).is_some_and(|(name, holders)| {
+            !holders.work.iter().any(|(Work::Requests(held) | Work::Events(held))| held == name)
+        });
+        let queued_effect = match (mechanism.delay(), main.harm) {
+            (_, Some(harm)) if !matches!(harm, Harm::Failures | Harm::Fallbacks) => None,
+            (Some(Delay::Queue), _) if is_bystander => Some(("", Reference::Shared("threads"))),
+            (Some(Delay::Connection), _) if is_bystander => Some(("", Reference::Shared("connections"))),
+            (Some(Delay::Queue), Some(_)) => Some(("as a result,", Reference::Threads)),
+            _ => None,
+        };
         Story {
             causes,
             effect: effect(if is_own_root { Reference::Cause } else { Reference::Nothing }),
-            queued_effects: queued_effects.into_iter().filter(|_| is_queued).collect(),
+            queued_effect: queued_effect.map(|(joint, reference)| (joint, effect(reference))),
             timeout: timeout.filter(|_| !is_duration),
             remark: self.remark(main, &chain).filter(|_| !is_duration),
         }
@@ -131,88 +146,42 @@ impl Profile {
             if shape.traits[usize::from(shape.routes[usize::from(route)].from)].sends)
     }
 
-    /// The clauses for the links of a chain. Threads that fill up one node after another are one clause, which implies their queues.
+    /// The clauses for the links of a chain. A clause on held threads or connections implies the wait for them.
     fn root_clauses(
         &self,
         chain: &[Link],
         main: &MainCause,
         links: &Links,
     ) -> Vec<(Role, Sentence)> {
-        let shape = &self.plan.shape;
         let witnesses = &main.witnesses;
         let mut clauses: Vec<(Role, Sentence)> = Vec::new();
-        let mut full_nodes = Vec::new();
-        let mut spread = None;
+        let mut spread = Spread::default();
         let mut is_stated = false;
         for (index, &link @ (cause, _)) in chain.iter().enumerate() {
-            let node = cause.place.node(shape);
-            let is_queue = cause.mechanism.delay() == Some(Delay::Queue);
             let next = chain.get(index + 1).map(|(next, _)| *next);
-            let holds_threads = next.is_some_and(|next| next.mechanism == Mechanism::HeldThreads);
+            let holds = next.is_some_and(|next| {
+                matches!(next.mechanism, Mechanism::HeldThreads | Mechanism::HeldConnections)
+            });
             let late_response = next.and_then(|next| self.late_response_clause(cause, next, main));
-            let clause = match (cause.mechanism, cause.place) {
-                _ if std::mem::replace(&mut is_stated, late_response.is_some()) => None,
-                (Mechanism::HeldThreads, Place::Call(route)) => {
-                    let caller = shape.routes[usize::from(route)].from;
-                    if full_nodes.contains(&caller) {
-                        continue;
-                    }
-                    full_nodes.push(caller);
-                    if let Some((position, first)) = &spread {
-                        let caller = Site::new(shape, cause.place, false).caller();
-                        clauses[*position] =
-                            (Role::Threads, sentence![first, ", and then those of", caller]);
-                        continue;
-                    }
-                    let clause = self.held_threads_clause(route, &clauses, main);
-                    spread = Some((clauses.len(), clause.clone()));
-                    Some((Role::Threads, clause))
-                }
-                (Mechanism::BusyThreads, _) if !full_nodes.contains(&node) => {
-                    full_nodes.push(node);
-                    let (slowdown, busy) = self.busy_threads_clauses(link, witnesses, index == 0);
-                    clauses.extend(slowdown.map(|clause| (Role::Result, clause)));
-                    Some((Role::Threads, busy))
-                }
-                (Mechanism::BusyThreads, _) => None,
-                _ if is_queue && full_nodes.contains(&node) => None,
-                // The next clause names the node whose ordinary work fills the threads or the partitions.
-                _ if is_ordinary(cause)
-                    && (holds_threads || next.is_none() && links.has_delivery_limit()) =>
-                {
-                    self.slowdown_clause(cause, witnesses).map(|clause| (Role::Result, clause))
-                }
-                _ if index == 0
-                    && !holds_threads
-                    && links.exposure.is_none()
-                    && late_response.is_none() =>
-                {
-                    clauses = self.opening_clauses(link, main, links);
-                    None
-                }
-                _ => late_response
-                    .or_else(|| self.state_clause(link, witnesses))
-                    .map(|state| (role(cause.mechanism), state)),
+            if std::mem::replace(&mut is_stated, late_response.is_some())
+                || spread.absorbs(self, (cause, links.holdings.get(index)), witnesses, &mut clauses)
+            {
+                continue;
+            }
+            // The next clause names the node whose ordinary work fills the threads or the partitions.
+            let clause = if is_ordinary(cause) && (holds || next.is_none() && links.has_delivery_limit()) {
+                self.slowdown_clause(cause, witnesses).map(|clause| (Role::Result, clause))
+            } else if index == 0 && !holds && links.exposure.is_none() && late_response.is_none() {
+                clauses = self.opening_clauses(link, main, links);
+                None
+            } else {
+                let state = late_response.or_else(|| self.state_clause(link, witnesses));
+                state.map(|state| (role(cause.mechanism), state))
             };
             // A call that waits for a pool is held up by another that waits for the same pool.
-            if let Some(clause) = clause.filter(|clause| !clauses.contains(clause)) {
-                clauses.push(clause);
-            }
+            clauses.extend(clause.filter(|clause| !clauses.contains(clause)));
         }
         clauses
-    }
-
-    /// The clause for the fault that slows down a root, if any, and that for its busy threads.
-    fn busy_threads_clauses(
-        &self,
-        link @ (cause, _): Link,
-        witnesses: &[Witness],
-        is_root: bool,
-    ) -> (Option<Sentence>, Sentence) {
-        let work = Cause { mechanism: Mechanism::Spent(Delay::Work), ..cause };
-        let slowdown = self.slowdown_clause(work, witnesses).filter(|_| is_root);
-        let busy = sentence![self.threads(link, witnesses, slowdown.is_some()), "are busy"];
-        (slowdown, busy)
     }
 
     /// The clauses for a root that reaches its victims directly: its state, and what lets it through.
@@ -234,40 +203,12 @@ impl Profile {
             self.missing_spare(root, main.harm)
         };
         let state = self.state_clause(link, witnesses).map(|state| sentence![state, barrier]);
-        let policy = self.missing_policy((root, main.harm), links.entry, witnesses);
+        let stays = links.after.iter().any(|(cause, _)| cause.mechanism == Mechanism::FormerLeader);
+        let entry = links.entry.filter(|_| !stays);
+        let policy = self.missing_policy((root, main.harm), entry, witnesses);
         let states =
             slowdown.flatten().into_iter().chain(state).map(|clause| (Role::Result, clause));
         states.chain(policy.map(|clause| (Role::Condition, clause))).collect()
-    }
-
-    /// The clause for the calls on a route that hold the threads of their caller.
-    fn held_threads_clause(
-        &self,
-        route: u16,
-        earlier: &[(Role, Sentence)],
-        main: &MainCause,
-    ) -> Sentence {
-        let shape = &self.plan.shape;
-        let ends = &shape.routes[usize::from(route)];
-        let callee = Site::new(shape, Place::Call(route), false).node();
-        let callee_key = &shape.topology.nodes[usize::from(ends.to)].name;
-        let first = shape.topology.nodes[usize::from(ends.from)].first;
-        let threads =
-            self.threads((Mechanism::HeldThreads.at(first), false), &main.witnesses, false);
-        let call =
-            &settings_at(&self.plan, typical_time(&main.witnesses)).routes[usize::from(route)];
-        let root = earlier
-            .last()
-            .map(|(_, clause)| clause.nodes().map(|node| &node.key).collect::<Vec<_>>());
-        let calls = match (root.as_deref(), earlier) {
-            (Some([key]), [_]) if *key == callee_key => {
-                sentence!["calls to it wait", waiting_limit(call), "and"]
-            }
-            (Some([_]), [_]) => sentence!["calls to", callee, "wait for it and"],
-            (Some([key]), _) if *key == callee_key => "calls to it".into(),
-            _ => sentence!["calls to", callee],
-        };
-        sentence![calls, "hold", threads]
     }
 
     /// The clause for what the victims of a harm suffer.
@@ -291,7 +232,11 @@ impl Profile {
                 let at = self.site((main.part.cause, main.part.is_exact), &main.witnesses);
                 let queue = (reference == Reference::Threads)
                     .then(|| sentence!["wait in", at.queue(), "and"]);
-                sentence![self.victim_types(scope, main), queue, fate]
+                sentence![self.victim_types(scope, main), queue, reference.shared_need(), fate]
+            }
+            Harm::Duplicates if ending == Mechanism::Unknown => {
+                let at = links.origin.map(|origin| Site::new(&self.plan.shape, origin, false).at());
+                sentence![noun, fate, at]
             }
             _ => sentence![Sentence::of_request_type(noun, scope), fate],
         }
@@ -305,19 +250,10 @@ impl Profile {
         let harmed: Vec<_> =
             at_root.filter_map(|(part, _)| self.request_type(part.witness.request?)).collect();
         let types = self.plan.request_types.iter().filter(|name| harmed.contains(&name.as_str()));
-        let names: Vec<_> = types.map(|name| sentence![Piece::RequestType(name.clone())]).collect();
-        match (scope, &harmed[..]) {
-            (None, [only, ..]) if names.len() == 1 && self.plan.request_types.len() > 1 => {
-                Sentence::of_request_type("requests", Some(only))
-            }
-            (None, _)
-                if (2..=MAX_NAMED_TYPES).contains(&names.len())
-                    && names.len() < self.plan.request_types.len() =>
-            {
-                sentence![Sentence::list(&names, "and"), "requests"]
-            }
-            _ => Sentence::of_request_type("requests", scope),
-        }
+        let types: Vec<_> = types.cloned().map(Work::Requests).collect();
+        let is_selective = types.len() <= MAX_NAMED_TYPES && types.len() < self.plan.request_types.len();
+        let named = words::work(&types).filter(|_| scope.is_none() && is_selective);
+        named.unwrap_or_else(|| Sentence::of_request_type("requests", scope))
     }
 
     /// The sentence on the equal parts of the main cause, or else on the other causes, without its full stop.
@@ -365,7 +301,7 @@ impl Profile {
     fn stated_roots<'a>(&self, links: &'a Links) -> &'a [Link] {
         let shape = &self.plan.shape;
         let is_implied = matches!(links.before[..], [(root, _), (next, _), ..]
-            if is_ordinary(root) && next.mechanism == Mechanism::HeldThreads && root.place.node(shape) == next.place.node(shape));
+            if is_ordinary(root) && matches!(next.mechanism, Mechanism::HeldThreads | Mechanism::HeldConnections) && root.place.node(shape) == next.place.node(shape));
         &links.before[usize::from(is_implied)..]
     }
 
@@ -385,10 +321,6 @@ impl Profile {
         let amount = main.part.high_amount;
         let Some(harm) = main.harm else {
             let requests = LatencyBand::of(base, kind)?.requests_phrase(&[self]);
-            if reference == Reference::ThreadsBriefly {
-                let victims = Sentence::of_request_type("requests", kind);
-                return Some(sentence![victims, "wait for those threads"]);
-            }
             let total = time(main.equals.iter().fold(amount, |sum, (_, amount)| sum + amount));
             let activity = match (mechanism.delay()?, main.equals.len() + 1) {
                 (Delay::Work | Delay::Network, _) if reference == Reference::Cause => {
@@ -406,8 +338,7 @@ impl Profile {
                     equal_places(main)?
                 ],
             };
-            let shares = (reference == Reference::Threads).then_some("need those threads too, and");
-            return Some(sentence![requests, shares, "spend", total, activity]);
+            return Some(sentence![requests, reference.shared_need(), "spend", total, activity]);
         };
         match harm {
             // The words for this harm name no part of it, so their time must be the metric's.
