@@ -232,7 +232,8 @@ impl Answer {
         };
         let [settings, other_settings] =
             [self, other].map(|answer| answer.remedy.change().map(|change| &change.set));
-        let wrong_data = |answer: &Self| answer.cause.as_ref()?.harm.filter(|it| *it < Harm::Failures);
+        let wrong_data =
+            |answer: &Self| answer.cause.as_ref()?.harm.filter(|it| *it < Harm::Failures);
         self.triggers.paths == other.triggers.paths
             && wrong_data(self) == wrong_data(other)
             && root(self) == root(other)

@@ -26,8 +26,8 @@ use trigger::{TriggerSearch, Triggers};
 
 pub use cause::callouts::measure_causes;
 pub use cause::change::{
-    Attribution, CauseChain, Change, ChangeStudy, MAX_STATEMENT_WORDS, Profile, Profiler, Scope,
-    first_that_fits, fits_statement,
+    Attribution, CauseChain, Change, ChangeStudy, MAX_STATEMENT_WORDS, Opening, Profile, Profiler,
+    Scope, first_that_fits, fits_statement,
 };
 
 /// The fraction of a budget that the search for triggers may use, so that many faults leave enough for the fix.

@@ -403,7 +403,7 @@ pub enum Mechanism {
     /// A route retries a call whose write takes effect all the same.
     RepeatedWrite,
     /// A service commits a row and publishes its event without a transaction around both.
-    DualWrite,
+    SeparateWrites,
     /// The leader of a store is in another region than before, and so further from its callers or its followers.
     MovedLeader,
     /// A route still leads to a replica that another has replaced as the leader.

@@ -12,6 +12,7 @@
 //! | `example` | keeps that occurrence when a setting changes, and offers a more telling one |
 //! | `endings` | compares how an operation ends in two runs |
 //! | `page` | keeps the time range of a page of an introduction |
+//! | `change` | names the setting that the reader has changed, or tells the reader's fault as an event |
 //! | `action` | follows the operation that the reader's fault hits |
 //! | `outcome` | says what happened to that operation |
 //! | `statement` | pairs the text with the number and the cause that it speaks of |
@@ -19,6 +20,7 @@
 //! | `impact` | measures what the incidents of a custom design did |
 
 pub mod action;
+mod change;
 pub mod clip;
 mod endings;
 mod example;
@@ -54,6 +56,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::session::Design;
 use crate::session::simple_view::default_metrics;
+use change::ReadersChange;
 use clip::Clip;
 use impact::ImpactJob;
 use opening::{DiagnosedRun, Diagnosing, ShownDiagnosis};
@@ -214,6 +217,8 @@ pub(crate) struct FindingInputs {
     brief: FindingOptions,
     /// The design and the seed before the last change.
     before: Option<(Document, u32)>,
+    /// That change, once the run is known. It is `None` for several changes.
+    change: Option<ReadersChange>,
 }
 
 impl FindingInputs {
@@ -309,7 +314,8 @@ impl FindingJob {
         store.pin(&study.shown_run(1).key);
         let before = before.map(|(document, seed)| (document.clone(), seed));
         let confirms_change = !brief.subject.is_written();
-        let inputs = FindingInputs { document: document.clone(), design, brief, before };
+        let inputs =
+            FindingInputs { document: document.clone(), design, brief, before, change: None };
         Ok(Self {
             inputs,
             study,
@@ -337,6 +343,10 @@ impl FindingJob {
         let shown = store.advance(study.shown_run(1), Detail::Recording, events)?;
         let recording = &shown.recorded.as_ref()?.recording;
         let is_complete = recording.truncated.is_none() && recording.sampled == 0;
+        if let Some(name) = study.sole_change.as_ref().filter(|_| inputs.change.is_none()) {
+            inputs.change = ReadersChange::of(inputs, name, (&study.shown_run(1).plan, recording));
+            study.opening = inputs.change.as_ref().map(|change| change.opening.clone());
+        }
         let run = (&inputs.document, study.shown_run(1).key.seed);
         if inputs.needs_diagnosis(shown.summary.as_ref()?)
             && !diagnosing.advance(run, shown, events)

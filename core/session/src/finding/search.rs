@@ -133,7 +133,9 @@ impl<'a> FindingSearch<'a> {
         let outcome = action
             .as_ref()
             .and_then(|action| action.statement(&figure, scene.as_ref(), before, store));
+        let readers_change = self.inputs.change.as_ref();
         let Stated { says, is_better, topic } = outcome
+            .map(|stated| stated.after_event(readers_change))
             .unwrap_or_else(|| self.run_statement(change, explained_cause))
             .with_missing_message_notice(document);
         let acted = action.zip(scene);
@@ -145,7 +147,7 @@ impl<'a> FindingSearch<'a> {
         Finding {
             metrics,
             says,
-            topic,
+            topic: topic.with_parts_of(readers_change),
             defaults: self.shown_profile.map_or_else(Vec::new, |profile| {
                 unset_defaults(
                     profile,

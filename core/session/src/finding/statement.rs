@@ -1,12 +1,13 @@
 //! The statement of a finding, and what must be on the screen beside it.
 
-use netsplit_analysis::diagnosis::{Attribution, Change, Profile, fits_statement};
+use netsplit_analysis::diagnosis::{Attribution, Change, Profile, first_that_fits, fits_statement};
 use netsplit_replay::figures::causes::CauseKey;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
+use super::change::ReadersChange;
 use super::outcome::OperationResult;
 use crate::message_fault::{MessageRef, faults_of};
 
@@ -23,6 +24,14 @@ pub struct StatementTopic {
     pub operation: Option<OperationResult>,
     /// The cause. A callout then names none.
     pub cause: Option<CauseKey>,
+    /// The nodes and instances that the reader has changed, which the figure must not dim.
+    pub changed_parts: Vec<String>,
+}
+
+impl StatementTopic {
+    pub(super) fn with_parts_of(self, change: Option<&ReadersChange>) -> Self {
+        Self { changed_parts: change.map_or_else(Vec::new, |change| change.parts.clone()), ..self }
+    }
 }
 
 /// A measured text.
@@ -60,6 +69,13 @@ impl Stated {
         statement.topic.metric.clone_from(&change.metric);
         statement.topic.opposed_metric.clone_from(&change.opposed_metric);
         statement
+    }
+
+    /// Starts with the reader's fault, if that is the last change and both fit.
+    pub(super) fn after_event(self, change: Option<&ReadersChange>) -> Self {
+        let event = change.map(|change| &change.opening).filter(|opening| opening.is_event);
+        let opened = event.map(|event| sentence![event.text, self.says]);
+        Self { says: first_that_fits(opened.as_slice(), self.says), ..self }
     }
 
     /// Starts with a notice if the design has a fault whose message the run lacks. The notice stands alone unless both fit.

@@ -3,9 +3,10 @@
 use netsplit_base::summary::Summary;
 use netsplit_labs::view::View;
 use netsplit_replay::figures::beats::{Beat, Beats};
-use netsplit_scenario::sentence::{Mention, Sentence};
+use netsplit_scenario::sentence::Mention;
 
 use super::{Results, Statement, current_finding};
+use crate::finding::Finding;
 
 /// The beats of a written text, or the one beat of a generated sentence.
 pub(super) fn of(statement: &Statement, view: &View, results: &Results<'_>) -> Beats {
@@ -15,7 +16,7 @@ pub(super) fn of(statement: &Statement, view: &View, results: &Results<'_>) -> B
         }
         Statement::Cause(_) | Statement::Change(..) => {
             let stated = current_finding(results).zip(results.summary);
-            stated.and_then(|(finding, run)| generated(&finding.says, run)).into_iter().collect()
+            stated.and_then(|(finding, run)| generated(finding, run)).into_iter().collect()
         }
         _ => Vec::new(),
     };
@@ -24,9 +25,9 @@ pub(super) fn of(statement: &Statement, view: &View, results: &Results<'_>) -> B
     if is_still || !beats.are_written() { beats } else { beats.at(results.cursor) }
 }
 
-/// The parts that a sentence names, and the clients, at which every harm shows. `None` if it names no part.
-fn generated(sentence: &Sentence, summary: &Summary) -> Option<Beat> {
-    let named = sentence.spans().into_iter().filter_map(|span| match span.mention? {
+/// The parts that a statement names or the reader has changed, and the clients, at which every harm shows. `None` if it names no part.
+fn generated(finding: &Finding, summary: &Summary) -> Option<Beat> {
+    let named = finding.says.spans().into_iter().filter_map(|span| match span.mention? {
         Mention::Node(id) | Mention::Replica(id) => Some(id),
         _ => None,
     });
@@ -37,6 +38,6 @@ fn generated(sentence: &Sentence, summary: &Summary) -> Option<Beat> {
         clause: None,
         from: 0.0,
         at: summary.duration,
-        parts: [named, clients].concat(),
+        parts: [named, clients, finding.topic.changed_parts.clone()].concat(),
     })
 }

@@ -72,7 +72,11 @@ impl TracedRun<'_> {
             Place::Call(route) => {
                 let attempts = self.sent_attempts(route);
                 let open = attempts.filter(|(.., it)| (it.sent..it.over).contains(&at));
-                holders.extend(open.map(|(journey, call, _)| Holder { journey, task: None, call: Some(call) }));
+                holders.extend(open.map(|(journey, call, _)| Holder {
+                    journey,
+                    task: None,
+                    call: Some(call),
+                }));
             }
             Place::Process(process) => {
                 let processes = node_of(self.plan, process).processes();
@@ -82,8 +86,10 @@ impl TracedRun<'_> {
                             && processes.contains(&task.process)
                             && self.crash_time(task, at).is_none()
                     });
-                    holders.extend(tasks.map(|task| {
-                        Holder { journey, task: Some(task), call: open_call(journey, task, at) }
+                    holders.extend(tasks.map(|task| Holder {
+                        journey,
+                        task: Some(task),
+                        call: open_call(journey, task, at),
                     }));
                 }
             }
@@ -110,7 +116,9 @@ impl TracedRun<'_> {
         while let Some(caller) = pending.pop() {
             let routes = shape.routes_of[usize::from(caller)].iter();
             let callees = routes.map(|route| shape.routes[usize::from(*route)].to);
-            pending.extend(callees.filter(|to| !std::mem::replace(&mut is_reached[usize::from(*to)], true)));
+            pending.extend(
+                callees.filter(|to| !std::mem::replace(&mut is_reached[usize::from(*to)], true)),
+            );
         }
         is_reached[usize::from(node)]
     }
@@ -131,7 +139,9 @@ impl TracedRun<'_> {
                         (call.route, Place::Process(task.process).of_node(shape))
                     }
                     Some((call, None))
-                        if call.wait_before(at).is_some_and(|it| it.spent == LatencyCategory::Gate) =>
+                        if call
+                            .wait_before(at)
+                            .is_some_and(|it| it.spent == LatencyCategory::Gate) =>
                     {
                         (call.route, Place::Call(call.route))
                     }
@@ -150,7 +160,12 @@ impl TracedRun<'_> {
     }
 
     /// The reasons why an attempt holds a connection or a permit of a route at an instant, the nearest first.
-    pub(super) fn connection_holder(&self, route: u16, at: Instant, depth: u32) -> Option<Vec<Cause>> {
+    pub(super) fn connection_holder(
+        &self,
+        route: u16,
+        at: Instant,
+        depth: u32,
+    ) -> Option<Vec<Cause>> {
         let holders = self.holders(Place::Call(route), at);
         // A call also waits while a connection opens.
         let untraced_factor = self.recording.operations.len() / self.request_traces.len();
@@ -176,15 +191,24 @@ impl TracedRun<'_> {
             cause = Cause { mechanism: Mechanism::Spent(Delay::Queue), place: queue.place };
         }
         // An ordinary call in flight is no cause.
-        chain.extend(Some(self.chain(journey, cause, depth)).into_iter().flat_map(|roots| match roots[..] {
-            [only] if is_ordinary(only) && slowdown(self.plan, only, at).is_none() => Vec::new(),
-            _ => roots,
+        chain.extend(Some(self.chain(journey, cause, depth)).into_iter().flat_map(|roots| {
+            match roots[..] {
+                [only] if is_ordinary(only) && slowdown(self.plan, only, at).is_none() => {
+                    Vec::new()
+                }
+                _ => roots,
+            }
         }));
         Some(chain)
     }
 
     /// What one of the tasks does that hold the threads of a process while a request waits for one, or is turned away.
-    pub(super) fn thread_holder(&self, waiter: &CallTree, process: u32, depth: u32) -> Option<Vec<Cause>> {
+    pub(super) fn thread_holder(
+        &self,
+        waiter: &CallTree,
+        process: u32,
+        depth: u32,
+    ) -> Option<Vec<Cause>> {
         let attempts = waiter.calls.iter().flat_map(|call| &call.attempts);
         let waits = attempts.filter(|attempt| attempt.to == Some(process)).map(|attempt| {
             let end = attempt.over.min(self.recording.end);
@@ -216,14 +240,19 @@ impl TracedRun<'_> {
                 > end.since(task.begun).0
         {
             let mut chain = vec![Mechanism::HeldThreads.on(call.route)];
-            let mut callees = open_calls(journey, Some(call), at).filter_map(|(_, task)| task.filter(|_| depth < MAX_DEPTH));
+            let mut callees = open_calls(journey, Some(call), at)
+                .filter_map(|(_, task)| task.filter(|_| depth < MAX_DEPTH));
             if let Some(cycle) = self.wait_cycle(Place::Process(task.process), at) {
                 chain.push(cycle);
-            } else if let Some(callee) = callees.find(|it| it.begun <= at && self.is_full(it.process, at)) {
+            } else if let Some(callee) =
+                callees.find(|it| it.begun <= at && self.is_full(it.process, at))
+            {
                 // The other holders queue at that callee, so all of them tell the same chain.
                 chain.push(Mechanism::Spent(Delay::Queue).at(callee.process));
                 chain.extend(self.holder_chain(journey, callee, [at, until], depth + 1));
-            } else if let Some(cause) = self.wait_cause(journey, call, task.process, end_or(call.to, end)) {
+            } else if let Some(cause) =
+                self.wait_cause(journey, call, task.process, end_or(call.to, end))
+            {
                 chain.extend(self.chain(journey, cause, depth));
             }
             return chain;
@@ -248,10 +277,16 @@ impl TracedRun<'_> {
     }
 
     /// The holders of a subscriber's threads, if most of these events find them all taken, and its `bottleneck` does not say so.
-    pub(super) fn full_subscriber(&self, route: u16, bottleneck: Cause, witnesses: &[Witness]) -> Option<Holding> {
+    pub(super) fn full_subscriber(
+        &self,
+        route: u16,
+        bottleneck: Cause,
+        witnesses: &[Witness],
+    ) -> Option<Holding> {
         let shape = &self.plan.shape;
         let node = &shape.topology.nodes[usize::from(Place::Call(route).node(shape))];
-        let is_full = |witness: &&Witness| node.member_processes().all(|it| self.is_full(it, witness.at));
+        let is_full =
+            |witness: &&Witness| node.member_processes().all(|it| self.is_full(it, witness.at));
         (2 * witnesses.iter().filter(is_full).count() > witnesses.len()
             && bottleneck.mechanism.delay() != Some(Delay::Queue))
         .then(|| self.holding(Mechanism::BusyThreads.at(node.first), witnesses))
@@ -295,14 +330,19 @@ impl TracedRun<'_> {
         let Holder { journey, task, call } = *holder;
         let served_call = |task: &Task| {
             let is_task = |index: usize| std::ptr::eq(&raw const journey.tasks[index], task);
-            journey.calls.iter().find(|call| call.attempts.iter().filter_map(|it| it.task).any(is_task))
+            journey
+                .calls
+                .iter()
+                .find(|call| call.attempts.iter().filter_map(|it| it.task).any(is_task))
         };
         let outer = |call: &&Call| served_call(calling_task(journey, call)?);
         let origin = std::iter::successors(task.map_or(call, served_call), outer).last()?;
         let mut deliveries = self.deliveries_on(origin.route);
         let delivery = deliveries.find(|delivery| {
             delivery.request == journey.request
-                && delivery.attempt_times.is_some_and(|(first, last)| (first..=last).contains(&origin.from))
+                && delivery
+                    .attempt_times
+                    .is_some_and(|(first, last)| (first..=last).contains(&origin.from))
         });
         if let Some(delivery) = delivery {
             return Some(Work::Events(self.plan.shape.topic_name(delivery.topic).to_string()));

@@ -12,7 +12,12 @@ const MIN_DISTANCE_FACTOR: f64 = 2.0;
 
 impl TracedRun<'_> {
     /// The leader behind a route, if it has moved to a region from which the round trips of `delay` take longer.
-    pub(super) fn moved_leader(&self, journey: &CallTree, route: u16, delay: Delay) -> Option<Cause> {
+    pub(super) fn moved_leader(
+        &self,
+        journey: &CallTree,
+        route: u16,
+        delay: Delay,
+    ) -> Option<Cause> {
         let shape = &self.plan.shape;
         let node = Place::Call(route).node(shape);
         let store = &shape.topology.nodes[usize::from(node)];
@@ -24,7 +29,8 @@ impl TracedRun<'_> {
         };
         let distance = |leader: u32| {
             if delay == Delay::Network {
-                return (call.route == route).then(|| latency(self.caller_of(journey, call), leader));
+                return (call.route == route)
+                    .then(|| latency(self.caller_of(journey, call), leader));
             }
             let followers = store.member_processes().filter(|member| *member != leader);
             let mut latencies: Vec<_> = followers.map(|member| latency(leader, member)).collect();

@@ -126,7 +126,10 @@ impl TracedRun<'_> {
     }
 
     /// The traced attempts that were sent on a route.
-    pub(super) fn sent_attempts(&self, route: u16) -> impl Iterator<Item = (&CallTree, &Call, &Attempt)> {
+    pub(super) fn sent_attempts(
+        &self,
+        route: u16,
+    ) -> impl Iterator<Item = (&CallTree, &Call, &Attempt)> {
         self.request_traces.values().flat_map(move |journey| {
             let calls = journey.calls.iter().filter(move |call| call.route == route);
             calls.flat_map(move |call| {
@@ -190,9 +193,9 @@ impl TracedRun<'_> {
         let denied = journey.calls.iter().find(|call| {
             is_transient && self.denied_retries.contains(&(journey.request, call.route))
         });
-        let repeated = self.repeated_call(journey, origin).filter(|(_, [first, next])| {
-            harm == Harm::Duplicates && first.over <= next.sent
-        });
+        let repeated = self
+            .repeated_call(journey, origin)
+            .filter(|(_, [first, next])| harm == Harm::Duplicates && first.over <= next.sent);
         let policies = [
             (Mechanism::CallTimeout, timed_out),
             (Mechanism::RevisitedHost, awaited_calls(journey).find(is_revisited)),
@@ -216,11 +219,14 @@ impl TracedRun<'_> {
             let routes = shape.routes_of[usize::from(place.node(shape))].iter();
             routes.map(|route| shape.routes[usize::from(*route)].to)
         };
-        let publishes = |place| callees(place).any(|to| shape.topology.nodes[usize::from(to)].kind == "broker");
-        let writer = journey.tasks.iter().map(|task| Place::Process(task.process)).find(|place| {
-            publishes(*place) && callees(*place).any(|to| to == database.node(shape))
-        })?;
-        (!publishes(database)).then_some(Cause { mechanism: Mechanism::DualWrite, place: writer })
+        let publishes =
+            |place| callees(place).any(|to| shape.topology.nodes[usize::from(to)].kind == "broker");
+        let writer =
+            journey.tasks.iter().map(|task| Place::Process(task.process)).find(|place| {
+                publishes(*place) && callees(*place).any(|to| to == database.node(shape))
+            })?;
+        (!publishes(database))
+            .then_some(Cause { mechanism: Mechanism::SeparateWrites, place: writer })
     }
 
     /// True if a failed call went back to a replica that was down or paused, and left a running replica untried.
@@ -271,4 +277,3 @@ pub(super) fn slowdown(plan: &Plan, cause: Cause, at: Instant) -> Option<&Planne
         }
     })
 }
-

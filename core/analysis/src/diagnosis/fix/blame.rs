@@ -31,7 +31,12 @@ pub(super) fn blame(
 /// True if the design `with` is better than `without` on the first seeds on which that misses the target.
 ///
 /// Any change shifts the timing of a run, so on one seed it may merely have changed who wins an election.
-fn holds_on_seeds(trials: &Trials<'_>, index: usize, designs: [&Candidate; 2], first: Trial) -> bool {
+fn holds_on_seeds(
+    trials: &Trials<'_>,
+    index: usize,
+    designs: [&Candidate; 2],
+    first: Trial,
+) -> bool {
     let target = &trials.goal.targets[index];
     let gains = (0..MAX_SEEDS).filter_map(|offset| {
         let trial = Trial::as_written(first.seed.wrapping_add(offset));

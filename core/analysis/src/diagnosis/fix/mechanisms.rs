@@ -181,7 +181,7 @@ fn of_mechanism<T: Column>(mechanism: Mechanism) -> &'static [T] {
         M::LateStep => (&[AwaitSteps, IdempotentSteps], &[]),
         M::ConnectionLimit => (&[SmallerPools], &[Relevant(Node, "connections.most")]),
         M::StepInProgress => (&[StepTimeout], &[CALL_TIMEOUT]),
-        M::DeliveryLimit | M::HeldConnections | M::WaitCycle | M::RepeatedWrite | M::DualWrite | M::MovedLeader | M::FormerLeader | M::Unknown => (&[], &[]),
+        M::DeliveryLimit | M::HeldConnections | M::WaitCycle | M::RepeatedWrite | M::SeparateWrites | M::MovedLeader | M::FormerLeader | M::Unknown => (&[], &[]),
     })
 }
 

@@ -166,7 +166,7 @@ fn load_state(mechanism: Mechanism, at: Site<'_>) -> Option<Sentence> {
         M::HeldConnections => sentence!["all connections from", at.caller(), "to", at.node(), ARE, "in use"],
         M::WaitCycle => sentence!["calls from", at.caller(), "to", at.node(), verb("deadlock", "deadlocked")],
         M::RepeatedWrite => sentence![at.caller(), verb("retries", "retried"), "calls to", at.node(), "whose write", verb("takes", "took"), "effect anyway"],
-        M::DualWrite => sentence![at.node(), verb("writes", "wrote"), "the row and its event in two separate steps (a dual write)"],
+        M::SeparateWrites => sentence![at.node(), verb("writes", "wrote"), "the row and its event in two separate steps (a dual write)"],
         M::MovedLeader => sentence!["the leader", at.of(), HAS, "moved to", at.region()],
         M::FormerLeader => sentence![at.caller(), verb("keeps", "kept"), "calling the deposed leader", at.of()],
         M::RetryLoad => sentence!["retries", verb("make", "made"), "up most of the load on", at.node()],

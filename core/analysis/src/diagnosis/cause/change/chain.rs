@@ -55,6 +55,8 @@ pub struct CauseChain {
     story: story::Story,
     /// The trigger with which the text opens, if the root is elsewhere.
     occasion: Option<Sentence>,
+    /// The node of the root, if that is down or paused and has no standby or second instance.
+    pub lone_node: Option<u16>,
     /// True if the root is the effect of a fault that the text must not state twice, such as a partition.
     starts_at_fault: bool,
     /// The root and its effect in one short sentence, for a figure.
@@ -78,7 +80,8 @@ impl CauseChain {
     /// The reruns have shown that the harm needs the trigger, so that much is certain even if the chain does not reach it.
     #[must_use]
     pub(crate) fn starting_at(mut self, triggers: &Triggers) -> Self {
-        let is_reached = self.starts_at_fault || self.story.root_nodes().any(|node| triggers.nodes.contains(node));
+        let is_reached = self.starts_at_fault
+            || self.story.root_nodes().any(|node| triggers.nodes.contains(node));
         self.occasion = triggers.occasion.clone().filter(|_| !is_reached);
         self.text = self.story.text(self.occasion.as_ref(), None);
         self
@@ -151,6 +154,9 @@ impl Profile {
         let story = self.describe(id, &main, &links);
         Some(CauseChain {
             subject: id.to_owned(),
+            lone_node: self
+                .missing_spare(causes[0], main.harm)
+                .map(|_| causes[0].place.node(&self.plan.shape)),
             starts_at_fault: !barriers::is_outage(causes[0].mechanism)
                 && !self.faults_behind(causes[0], &main.witnesses).is_empty(),
             causes,

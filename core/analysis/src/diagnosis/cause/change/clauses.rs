@@ -74,7 +74,7 @@ pub(super) fn representative_runs<'a>(
         wording: Wording::Full,
         is_full: study.is_full,
         is_worse,
-        is_single: study.is_single,
+        is_single: study.sole_change.is_some(),
     })
 }
 

@@ -44,7 +44,7 @@ pub(super) use chain::most_common;
 pub(crate) use profile::focus::FocusedProfiler;
 pub use profile::{Profile, Profiler};
 pub use statement::{MAX_STATEMENT_WORDS, first_that_fits, fits_statement};
-pub use study::{ChangeStudy, Scope};
+pub use study::{ChangeStudy, Opening, Scope};
 use tally::CauseTotals;
 
 /// The explanation of a change.

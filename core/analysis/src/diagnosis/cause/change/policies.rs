@@ -2,10 +2,9 @@
 
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::Jitter;
-use netsplit_machines::traffic::QueueDiscipline;
 use netsplit_scenario::cause::{Delay, Mechanism, Place};
 use netsplit_scenario::sentence;
-use netsplit_scenario::sentence::{Sentence, verb};
+use netsplit_scenario::sentence::Sentence;
 
 use super::RunPair;
 use super::profile::Profile;
@@ -35,7 +34,7 @@ pub(super) fn policy_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<S
         }
     };
     let found = pair.bad.routes_to(&growth.place_name).into_iter().find_map(on_route);
-    found.or_else(|| queue_order_reason(pair, growth)).filter(|_| pair.is_single)
+    found.filter(|_| pair.is_single)
 }
 
 /// The extra attempts per original attempt on a route.
@@ -76,29 +75,4 @@ fn hedge_budget_reason(
     (is_exhausted(pair.bad, bad)? && !is_exhausted(pair.good, good)?).then(|| {
         sentence!["the hedge budget for", at.node(), pair.pick_by_direction("runs out", "suffices")]
     })
-}
-
-/// The clause for a changed queue discipline, if the cause is queueing. Any change in retry load is a consequence.
-fn queue_order_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<Sentence> {
-    let order = |run: &Profile| {
-        Some(
-            run.plan.settings[0].nodes[usize::from(run.plan.shape.node(&growth.place_name)?)]
-                .pool
-                .order,
-        )
-    };
-    let good = order(pair.good)?;
-    let bad = order(pair.bad)?;
-    let (verb, rest) = match pair.pick_by_direction(bad, good) {
-        QueueDiscipline::Fifo => (verb("serves", "served"), "the oldest queued request first"),
-        QueueDiscipline::Lifo => (verb("serves", "served"), "the newest queued request first"),
-        QueueDiscipline::Adaptive => (verb("serves", "served"), "a standing queue newest first"),
-        QueueDiscipline::Priority => (verb("lets", "let"), "requests of higher priority overtake"),
-        QueueDiscipline::Shares => (verb("shares", "shared"), "its threads between priorities"),
-    };
-    let is_queueing = matches!(
-        growth.cause.mechanism,
-        Mechanism::Spent(Delay::Queue) | Mechanism::TimedOut(Delay::Queue)
-    );
-    (is_queueing && good != bad).then(|| sentence![growth.site(pair.bad).node(), verb, rest])
 }

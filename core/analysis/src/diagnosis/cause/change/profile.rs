@@ -1,7 +1,7 @@
 //! The measured parts of one run's harms and latencies.
 
 mod extent;
-mod faults;
+pub(super) mod faults;
 pub(crate) mod focus;
 
 use std::sync::Arc;

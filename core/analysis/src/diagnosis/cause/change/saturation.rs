@@ -1,8 +1,7 @@
 //! The reason why a queue grows: utilisation is the arrival rate, times the time per request, divided by the threads.
 
-use netsplit_engine::kernel::Effect;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::cause::{Delay, Harm, Mechanism, Place, words};
+use netsplit_scenario::cause::{Delay, Mechanism, Place, words};
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::{HAS, Piece, Sentence, verb};
 
@@ -35,13 +34,20 @@ pub(super) fn with_reason(
     if pair.wording == Wording::Cause {
         return clause;
     }
+    let capacity = |run: &Profile| {
+        let node = usize::from(run.plan.shape.node(&growth.place_name)?);
+        Some((run.plan.settings[0].nodes[node].pool, run.plan.shape.topology.nodes[node].members()))
+    };
+    // The change itself is the reason then, and a statement has opened with it. Any change of load from retries follows from it.
+    let is_direct = capacity(pair.good).zip(capacity(pair.bad)).is_some_and(|(good, bad)| {
+        good.0.order != bad.0.order || good != bad && pair.is_single && !pair.is_full
+    });
     let saturation = || {
-        is_queue
+        (is_queue && !is_direct)
             .then(|| queue_limit_reason(pair, growth).or_else(|| saturation_reason(pair, growth)))?
     };
     match super::policies::policy_reason(pair, growth)
         .or_else(saturation)
-        .or_else(|| partition_reason(pair, growth))
         .or_else(|| super::network::peer_link_reason(pair, growth))
         .or_else(|| super::latency::slow_network_reason(pair, growth))
     {
@@ -204,22 +210,4 @@ fn moved_request_type<'a>(RunPair { good, bad, .. }: RunPair<'a>, node: &str) ->
     })?;
     (good.plan.request_types == bad.plan.request_types)
         .then(|| bad.plan.request_types[index].as_str())
-}
-
-/// The reason for a queue at a lock, if the only change is a longer partition and more transactions stall on it.
-fn partition_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<Sentence> {
-    let duration = |run: &Profile| -> f64 {
-        let partitions = run.plan.faults.iter().filter(|fault| fault.effect == Some(Effect::Cut));
-        partitions.map(|fault| fault.to.since(fault.from).as_secs()).sum()
-    };
-    let stalled = |run: &Profile| {
-        run.totals_by_cause(Harm::CommitAborts, None)
-            .mechanism_total(Mechanism::TimedOut(Delay::Partition))
-    };
-    let applies = pair.is_single
-        && matches!(growth.cause.mechanism.delay(), Some(Delay::Lock | Delay::InDoubtLock))
-        && duration(pair.bad) > duration(pair.good)
-        && stalled(pair.bad) > stalled(pair.good);
-    let more = pair.pick_by_direction("more", "fewer");
-    applies.then(|| sentence![more, "transactions stall on a network partition"])
 }

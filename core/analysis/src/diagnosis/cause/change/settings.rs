@@ -7,7 +7,7 @@ use netsplit_scenario::scenario::part_slider::{
     PartSlider, differing_sliders, fault_values, remove_sliders,
 };
 use netsplit_scenario::scenario::standard_path;
-use netsplit_scenario::scenario::{Document, controls, diff};
+use netsplit_scenario::scenario::{ControlState, Document, controls, diff};
 use serde_json::Value;
 
 use crate::experiment::seeds::Estimate;
@@ -49,9 +49,19 @@ fn differing_settings(before: &Document, after: &Document) -> Vec<Setting> {
     parameters.chain(sliders).collect()
 }
 
-/// True if the designs differ in at most one setting or control.
-pub(super) fn is_single_change(before: &Document, after: &Document) -> bool {
-    differing_settings(before, after).len() < 2 || is_one_control(before, after)
+/// The name of the one control, or else the path or the slider's name of the one setting, in which the designs differ.
+pub(super) fn sole_change(before: &Document, after: &Document) -> Option<String> {
+    let mut changed = controls(after, before).into_iter().filter(ControlState::is_changed);
+    let control = changed.find(|control| {
+        let mut document = before.clone();
+        apply(&mut document, &control.name, &control.text).is_ok()
+            && document.scenario().ok() == after.scenario().ok()
+    });
+    control.map(|control| control.name).or_else(|| match &differing_settings(before, after)[..] {
+        [Setting::Parameter(path, _)] => Some(path.clone()),
+        [Setting::Slider(slider, _)] => Some(slider.name()),
+        _ => None,
+    })
 }
 
 /// Each differing setting's path or slider's name, with the later design in which it is undone. It is empty for a single setting, and beyond [`MAX_SETTINGS`].
@@ -60,7 +70,7 @@ pub(super) fn revert_each_setting(
     after: &Document,
 ) -> Vec<(String, Option<Document>)> {
     let changed = differing_settings(before, after);
-    if changed.len() > MAX_SETTINGS || is_single_change(before, after) {
+    if changed.len() > MAX_SETTINGS || sole_change(before, after).is_some() {
         return Vec::new();
     }
     let undo = |setting| {
@@ -86,17 +96,6 @@ fn set_beside_sliders(document: &mut Document, path: &str, mut value: Value) -> 
         faults.extend(fault_values(document).iter().filter(|fault| is_slider(fault)).cloned());
     }
     document.set(path, value)
-}
-
-/// True if a single control accounts for the whole change, which the user then sees as one setting.
-fn is_one_control(before: &Document, after: &Document) -> bool {
-    let mut changed_controls =
-        controls(after, before).into_iter().filter(|control| control.text != control.original);
-    changed_controls.any(|control| {
-        let mut document = before.clone();
-        apply(&mut document, &control.name, &control.text).is_ok()
-            && document.scenario().ok() == after.scenario().ok()
-    })
 }
 
 /// The keys below which the old and the new value at `path` differ. If there are none, it adds the path and the old value to `changed`.

@@ -2,7 +2,7 @@
 
 use netsplit_base::result_names::split_metric_id;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::cause::{Harm, Mechanism, is_latency};
+use netsplit_scenario::cause::{Cause, Delay, Harm, Mechanism, Vacancy, is_latency};
 use netsplit_scenario::results::Declaration;
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Sentence;
@@ -10,9 +10,10 @@ use netsplit_scenario::sentence::Sentence;
 use super::clauses::{attribution, cause_clause, describe_direction, describe_effect};
 use super::latency::LatencyBand;
 use super::network::is_degraded;
+use super::profile::faults::results_from;
 use super::sentence::{self as selection, TRUNCATED};
-use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
-use super::{Attribution, Change, Wording};
+use super::study::{AFTER, BEFORE, ChangeStudy, Opening, RequiredRun};
+use super::{Attribution, Change, Clause, Wording};
 use crate::judge::seeds::{self, Effect, MIN_TRADE_OFF_SIZE, Subject};
 
 /// The maximum number of words of a statement.
@@ -103,7 +104,8 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>]) -> Result<Change, Requi
     let is_prominent = |effect: &Effect<'_>| effect.is_seen || !effect.subject.is_minor();
     let has_moved = effects.iter().any(|effect| effect.is_seen || effect.subject.is_verdict());
     if !confirmed.iter().any(|effect| is_prominent(effect) || !has_moved) {
-        return describe_unconfirmed(study, effects);
+        let change = describe_unconfirmed(study, effects)?;
+        return Ok(Change { says: opened(study, change.says), ..change });
     }
     let selection = selection::select_effects(study, &mut confirmed)?;
     let mut stated = None;
@@ -275,13 +277,25 @@ fn word(
             prices.iter().map(join).collect()
         }
     };
-    for wording in [Wording::Full, Wording::Reason, Wording::Cause] {
-        let Some(clause) = cause_clause(study, effect, wording)? else { continue };
-        let fits = |text: &Sentence| {
-            text.sentence_count() <= 2 && fits_statement(&format!("{text}{button}"))
-        };
-        if let Some(text) = with_prices(&clause.text).into_iter().find(fits) {
-            return Ok((text, attribution(effect, &clause)));
+    let fits = |text: &Sentence| fits_statement(&format!("{text}{button}"));
+    // The cause matters more than the opening.
+    for opening in [study.opening.as_ref(), None] {
+        for wording in [Wording::Full, Wording::Reason, Wording::Cause] {
+            let Some(mut clause) = cause_clause(study, effect, wording)? else { continue };
+            let mut start = opening.map(|opening| &opening.text);
+            if let Some(opening) = opening.filter(|it| restates_fault(study, it, &clause)) {
+                if opening.is_event {
+                    clause.text = describe_direction(effect);
+                } else if clause.text.sentence_count() == 0
+                    && Harm::of(split_metric_id(effect.subject.id()).0).is_some()
+                {
+                    start = None;
+                }
+            }
+            let texts = with_prices(&clause.text).into_iter().filter(|it| it.sentence_count() <= 2);
+            if let Some(text) = texts.map(|text| sentence![start, text]).find(fits) {
+                return Ok((text, attribution(effect, &clause)));
+            }
         }
     }
     let fallback = match opposed {
@@ -290,7 +304,27 @@ fn word(
         None => "this number falls",
     };
     let plain = with_prices(&sentence![describe_effect(effect), unexplained(effect)]);
-    Ok((first_that_fits(&plain, sentence![fallback].stop()), None))
+    Ok((opened(study, first_that_fits(&plain, sentence![fallback].stop())), None))
+}
+
+/// A text after the words for the reader's change, if both fit.
+fn opened(study: &ChangeStudy, text: Sentence) -> Sentence {
+    let opening = study.opening.as_ref().map(|opening| sentence![opening.text, text]);
+    first_that_fits(opening.as_slice(), text)
+}
+
+/// True if the cause of a clause is only the fault that the reader has changed, or the election that an event tells of.
+fn restates_fault(study: &ChangeStudy, opening: &Opening, clause: &Clause) -> bool {
+    let [before, after] = [0, 1].map(|side| &study.shown_run(side).plan.faults);
+    let changed = before.iter().chain(after).filter(|it| before.contains(it) != after.contains(it));
+    let mut effects = changed.filter_map(|fault| fault.effect);
+    clause.cause.as_ref().is_some_and(|(Cause { mechanism, .. }, _)| match mechanism.delay() {
+        Some(Delay::Leaderless(Vacancy::Unnoticed | Vacancy::Voting | Vacancy::Failover)) => {
+            opening.is_event
+        }
+        Some(Delay::Network | Delay::Retransmission) => false,
+        _ => !mechanism.lacks_replicas() && effects.any(|effect| results_from(*mechanism, effect)),
+    })
 }
 
 /// The statement if no effect is confirmed. It speaks of the displayed number or the check that has moved all the same.

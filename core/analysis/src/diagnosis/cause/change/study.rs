@@ -9,6 +9,7 @@ use netsplit_base::collections::SortedMap;
 use netsplit_base::params::Issues;
 use netsplit_engine::plan::Slo;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence::Sentence;
 
 use super::{Change, Profile, sentence, settings, statement};
 use crate::experiment::seeds::RunResults;
@@ -21,6 +22,15 @@ pub enum Scope {
     Runs([u32; 2]),
     /// The means of these runs of each design, on the seeds from 1.
     Means([Vec<RunResults>; 2]),
+}
+
+/// The reader's change, as the start of a statement.
+#[derive(Clone, Debug)]
+pub struct Opening {
+    /// The words, which end with a comma or a full stop.
+    pub text: Sentence,
+    /// True for a fault by hand.
+    pub is_event: bool,
 }
 
 /// The index of a design in a study: 0 before the change, 1 after it, and then those with one setting undone.
@@ -68,8 +78,10 @@ pub struct ChangeStudy {
     pub taught_cause: Option<String>,
     /// The path of each differing setting, and the design without it if that is valid.
     pub(super) reverted_designs: Vec<(String, Option<DesignId>)>,
-    /// True if only one setting differs.
-    pub(super) is_single: bool,
+    /// The control or the setting that differs, if it is the only one.
+    pub sole_change: Option<String>,
+    /// The words for that change, with which the statement starts.
+    pub opening: Option<Opening>,
     /// True for a full explanation, and false for the statement of a screen.
     pub(super) is_full: bool,
     /// The run that the explanation waits for.
@@ -103,7 +115,7 @@ impl ChangeStudy {
             ],
             displayed_seed_count,
             min_seed_count: displayed_seed_count.into(),
-            is_single: settings::is_single_change(documents[0], documents[1]),
+            sole_change: settings::sole_change(documents[0], documents[1]),
             ..Self::default()
         };
         for (runs, answers) in study.designs.iter_mut().zip(displayed) {

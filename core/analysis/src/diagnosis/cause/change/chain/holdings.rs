@@ -35,12 +35,12 @@ impl Spread {
         let shape = &run.plan.shape;
         let resource = match (cause.mechanism, cause.mechanism.delay(), cause.place) {
             (Mechanism::WaitCycle, ..) => {
- self.cycle = Some(cause.place);
- return true;
-}
-            (Mechanism::HeldThreads, _, Place::Call(route)) => {
-                Place::Process(shape.topology.nodes[usize::from(shape.routes[usize::from(route)].from)].first)
+                self.cycle = Some(cause.place);
+                return true;
             }
+            (Mechanism::HeldThreads, _, Place::Call(route)) => Place::Process(
+                shape.topology.nodes[usize::from(shape.routes[usize::from(route)].from)].first,
+            ),
             (Mechanism::BusyThreads | Mechanism::HeldConnections, _, place) => place.of_node(shape),
             (Mechanism::Failed(Outcome::NoConnection), _, place)
             | (_, Some(Delay::Queue | Delay::Connection), place) => {
@@ -54,7 +54,8 @@ impl Spread {
         self.resources.push(resource);
         let at = Site::new(shape, cause.place, false);
         if let (Some((position, first)), Mechanism::HeldThreads) = (&self.first, cause.mechanism) {
-            clauses[*position].1 = sentence![first, ", and those of", at.caller(), "fill up behind them"];
+            clauses[*position].1 =
+                sentence![first, ", and those of", at.caller(), "fill up behind them"];
         } else if let (Mechanism::BusyThreads, place) = (cause.mechanism, cause.place) {
             let work = Cause { mechanism: Mechanism::Spent(Delay::Work), place };
             let slowdown = run.slowdown_clause(work, witnesses).filter(|_| clauses.is_empty());
@@ -65,8 +66,15 @@ impl Spread {
             let mut clause = run.held_clause(holding, resource, clauses, witnesses);
             if let Some(place) = self.cycle.take() {
                 let at = Site::new(shape, place, false);
-                let call = sentence!["a call from", at.caller(), "to", at.node(), "gets one of them"];
-                clause = sentence![clause, ", but cannot finish until", call, Piece::Detail, "a deadlock"];
+                let call =
+                    sentence!["a call from", at.caller(), "to", at.node(), "gets one of them"];
+                clause = sentence![
+                    clause,
+                    ", but cannot finish until",
+                    call,
+                    Piece::Detail,
+                    "a deadlock"
+                ];
             } else if cause.mechanism == Mechanism::HeldThreads {
                 self.first = Some((clauses.len(), clause.clone()));
             }
@@ -78,7 +86,13 @@ impl Spread {
 
 impl Profile {
     /// The noun phrase for the threads of a node, or of its saturated replicas. `is_named` is true if a pronoun can stand for the node.
-    fn threads(&self, cause: Cause, is_whole: bool, witnesses: &[Witness], is_named: bool) -> Sentence {
+    fn threads(
+        &self,
+        cause: Cause,
+        is_whole: bool,
+        witnesses: &[Witness],
+        is_named: bool,
+    ) -> Sentence {
         let index = usize::from(cause.place.node(&self.plan.shape));
         let is_single = self.plan.shape.topology.nodes[index].members() == 1;
         let count = settings_at(&self.plan, typical_time(witnesses)).nodes[index].pool.slots;
@@ -94,7 +108,12 @@ impl Profile {
     }
 
     /// The clause for the threads that a node occupies itself.
-    pub(super) fn busy_clause(&self, holding: &Holding, witnesses: &[Witness], is_named: bool) -> Sentence {
+    pub(super) fn busy_clause(
+        &self,
+        holding: &Holding,
+        witnesses: &[Witness],
+        is_named: bool,
+    ) -> Sentence {
         let threads = self.threads(holding.cause, holding.is_whole, witnesses, is_named);
         match words::work(&holding.work) {
             Some(holders) => sentence![holders, "keep", threads, "busy"],
@@ -119,7 +138,8 @@ impl Profile {
         let wait = match (earlier, holding.cause.place) {
             ([.., (Role::Threads, _)], _) => Some("wait for them and".into()),
             ([_], Place::Call(route)) if is_about_callee => {
-                let call = &settings_at(&self.plan, typical_time(witnesses)).routes[usize::from(route)];
+                let call =
+                    &settings_at(&self.plan, typical_time(witnesses)).routes[usize::from(route)];
                 Some(sentence!["wait for it", waiting_limit(call), "and"])
             }
             ([_], _) if named.len() == 1 => Some("wait for it and".into()),
@@ -127,10 +147,21 @@ impl Profile {
             _ => Some(sentence!["wait for", at.node(), "and"]),
         };
         let (calls, held) = match resource {
-            Place::Call(_) => ("calls".into(), sentence!["all connections from", at.caller(), "to", at.node()]),
+            Place::Call(_) => {
+                ("calls".into(), sentence!["all connections from", at.caller(), "to", at.node()])
+            }
             Place::Process(process) => (
-                if is_about_callee && wait.is_some() { "calls".into() } else { sentence!["calls to", at.node()] },
-                self.threads(Mechanism::HeldThreads.at(process), holding.is_whole, witnesses, false),
+                if is_about_callee && wait.is_some() {
+                    "calls".into()
+                } else {
+                    sentence!["calls to", at.node()]
+                },
+                self.threads(
+                    Mechanism::HeldThreads.at(process),
+                    holding.is_whole,
+                    witnesses,
+                    false,
+                ),
             ),
         };
         sentence![holders.unwrap_or(calls), wait, "hold", held]

@@ -24,7 +24,7 @@ pub(super) enum Role {
 }
 
 /// The clauses of a chain, root first.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Story {
     pub(super) causes: Vec<(Role, Sentence)>,
     pub(super) effect: Sentence,
@@ -38,7 +38,11 @@ pub(super) struct Story {
 
 impl Story {
     /// The text, which starts with `occasion`. The sentence `setting` goes between the causes and their effect.
-    pub(super) fn text(&self, occasion: Option<&Sentence>, mut setting: Option<&Sentence>) -> Sentence {
+    pub(super) fn text(
+        &self,
+        occasion: Option<&Sentence>,
+        mut setting: Option<&Sentence>,
+    ) -> Sentence {
         let mut story = self.clone();
         loop {
             let text = story.join(occasion, setting);

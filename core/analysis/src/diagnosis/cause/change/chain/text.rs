@@ -47,11 +47,15 @@ impl Reference {
 impl Profile {
     pub(super) fn describe(&self, id: &str, main: &MainCause, links: &Links) -> Story {
         let mechanism = main.part.cause.mechanism;
+        if let Some(effect) = self.outbox_clause(main.part.cause) {
+            return Story { effect, ..Story::default() };
+        }
         let is_duration = self.duration_clause(id, main, Reference::Nothing).is_some();
         let mut chain = links.before.clone();
         // The load does not exceed a limit whose burst is too small, and a deposed leader is no leader.
         let is_replaced = chain.last().is_some_and(|(root, _)| {
-            root.mechanism == Mechanism::SmallBurst || mechanism == Mechanism::Failed(Outcome::NotLeader)
+            root.mechanism == Mechanism::SmallBurst
+                || mechanism == Mechanism::Failed(Outcome::NotLeader)
         });
         let is_own_root = main.harm.is_none()
             && chain.is_empty()
@@ -68,9 +72,9 @@ impl Profile {
         let mut after = links.after.clone();
         let client_timeout = after.pop_if(|(cause, _)| self.is_client_timeout(*cause, main.harm));
         // The effect mentions a timeout only if no clause has, and the victims see it.
-        let is_plain =
-            chain.iter().chain(&after).any(|(cause, _)| matches!(cause.mechanism, Mechanism::CallTimeout | Mechanism::RepeatedWrite))
-                || main.harm == Some(Harm::Failures) && links.is_answered;
+        let is_plain = chain.iter().chain(&after).any(|(cause, _)| {
+            matches!(cause.mechanism, Mechanism::CallTimeout | Mechanism::RepeatedWrite)
+        }) || main.harm == Some(Harm::Failures) && links.is_answered;
         let mut causes = self.root_clauses(&chain, main, links);
         causes.extend(links.exposure.iter().map(|(_, clause)| (Role::Condition, clause.clone())));
         let timeout = after.first().filter(|_| links.exposure.is_none());
@@ -100,7 +104,9 @@ impl Profile {
         let queued_effect = match (mechanism.delay(), main.harm) {
             (_, Some(harm)) if !matches!(harm, Harm::Failures | Harm::Fallbacks) => None,
             (Some(Delay::Queue), _) if is_bystander => Some(("", Reference::Shared("threads"))),
-            (Some(Delay::Connection), _) if is_bystander => Some(("", Reference::Shared("connections"))),
+            (Some(Delay::Connection), _) if is_bystander => {
+                Some(("", Reference::Shared("connections")))
+            }
             (Some(Delay::Queue), Some(_)) => Some(("as a result,", Reference::Threads)),
             _ => None,
         };
@@ -111,6 +117,21 @@ impl Profile {
             timeout: timeout.filter(|_| !is_duration),
             remark: self.remark(main, &chain).filter(|_| !is_duration),
         }
+    }
+
+    /// The clause for a burst of events that an outbox has held back.
+    fn outbox_clause(&self, cause: Cause) -> Option<Sentence> {
+        let (Mechanism::Burst, Place::Call(route)) = (cause.mechanism, cause.place) else {
+            return None;
+        };
+        let shape = &self.plan.shape;
+        let relay = shape.routes.iter().position(|relay| {
+            relay.to == shape.routes[usize::from(route)].from
+                && shape.topology.nodes[usize::from(relay.from)].kind == "database"
+        })?;
+        let [from, to] = [relay as u16, route].map(|it| Site::new(shape, Place::Call(it), false));
+        let arrival = sentence!["and then reach", to.node(), "in one burst"];
+        Some(sentence!["events wait in the outbox of", from.caller(), ",", arrival])
     }
 
     /// One clause for ordinary work and the timeout that it outlasts; `None` for other causes.
@@ -169,7 +190,9 @@ impl Profile {
                 continue;
             }
             // The next clause names the node whose ordinary work fills the threads or the partitions.
-            let clause = if is_ordinary(cause) && (holds || next.is_none() && links.has_delivery_limit()) {
+            let clause = if is_ordinary(cause)
+                && (holds || next.is_none() && links.has_delivery_limit())
+            {
                 self.slowdown_clause(cause, witnesses).map(|clause| (Role::Result, clause))
             } else if index == 0 && !holds && links.exposure.is_none() && late_response.is_none() {
                 clauses = self.opening_clauses(link, main, links);
@@ -251,7 +274,8 @@ impl Profile {
             at_root.filter_map(|(part, _)| self.request_type(part.witness.request?)).collect();
         let types = self.plan.request_types.iter().filter(|name| harmed.contains(&name.as_str()));
         let types: Vec<_> = types.cloned().map(Work::Requests).collect();
-        let is_selective = types.len() <= MAX_NAMED_TYPES && types.len() < self.plan.request_types.len();
+        let is_selective =
+            types.len() <= MAX_NAMED_TYPES && types.len() < self.plan.request_types.len();
         let named = words::work(&types).filter(|_| scope.is_none() && is_selective);
         named.unwrap_or_else(|| Sentence::of_request_type("requests", scope))
     }

@@ -11,7 +11,7 @@ const MIN_COVERED_RATIO: f64 = 0.95;
 const MAX_DURATION_RATIO: f64 = 0.8;
 
 /// True if a mechanism is the state that an effect brings about.
-fn results_from(mechanism: Mechanism, effect: Effect) -> bool {
+pub(in crate::diagnosis::cause) fn results_from(mechanism: Mechanism, effect: Effect) -> bool {
     use Mechanism as M;
     match (mechanism, mechanism.delay()) {
         _ if mechanism.lacks_replicas() => effect.stops() || effect == Effect::Pause,
