@@ -65,7 +65,7 @@ class Advice extends Guidance {
       ? [element("h3", { textContent: "Checks that did not pass" }), failed]
       : [hint(seeds ? `No SLO or verdict failed on ${seeds === 1 ? "1 seed" : `${seeds} seeds`}.` : unchecked)];
     const says = advice.length
-      ? "These findings are risks; a lab may include one on purpose. Select a fix to apply it and compare the results with the current design."
+      ? "These findings are risks; a lab may include one on purpose. Select a fix to apply it."
       : "No common design mistakes were found.";
     this.replaceChildren(...checked, ...assumptions.map(hint), element("h3", { textContent: "Recommendations, ranked by measured benefit" }), hint(says), list);
     const measured = [];

@@ -39,13 +39,16 @@ const grade = ({ challenge, solution }) => JSON.parse(tools.gradeSolution(challe
 /** @param {{ scenario: string, seed: number, tile?: string }} job */
 const findFixes = ({ scenario, seed, tile }) => JSON.parse(tools.findFixes(scenario, seed, tile, () => report({ ran: true })));
 
+/** @param {{ scenario: string, seed: number }} job */
+const findChanges = ({ scenario, seed }) => tools.findChanges(scenario, seed, () => report({ ran: true }));
+
 /** @param {{ request: string }} job */
 const drawPicture = ({ request }) => tools.drawPicture(request, () => report({ ran: true }));
 
 /** Only starts the worker. */
 const load = () => true;
 
-const METHODS = { buildModel, grade, findFixes, drawPicture, load, call };
+const METHODS = { buildModel, grade, findFixes, findChanges, drawPicture, load, call };
 
 export function start() {
   self.onmessage = ({ data }) => {

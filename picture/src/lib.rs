@@ -54,6 +54,7 @@ pub mod time_range;
 pub mod timeline;
 pub mod typography;
 mod waterfall;
+pub mod weak_points;
 
 mod curve;
 pub mod embed_height;

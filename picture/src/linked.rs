@@ -33,6 +33,7 @@ use netsplit_session::session::step_document;
 use netsplit_session::session::{Design, Documents, OpenedLink, SpeedProfile};
 
 use crate::export::Renderer;
+use crate::weak_points::linked::LinkedWeakPoints;
 
 /// A design on screen, with its run.
 #[derive(Clone, Copy)]
@@ -61,6 +62,8 @@ pub struct LinkedScreen {
     pub(crate) earlier: Option<Summary>,
     /// True if the statement stays while the cursor is outside the loop.
     pub(crate) is_about_whole_run: bool,
+    /// The cells, if the screen shows them.
+    pub(crate) weak_points: Option<LinkedWeakPoints>,
 }
 
 /// The designs that a [`Lesson`] borrows.
@@ -128,6 +131,7 @@ impl LinkedScreen {
     ) -> Result<Self, Issues> {
         let view = View::opened(&link.view, link.at);
         let designs = Designs::of(link, &view)?;
+        let view = View { predates_weak_points: designs.link.predates_weak_points, ..view };
         let lesson = designs.lesson(&view, venue);
         let main = sides[sides.len() - 1];
         let earlier = designs.earlier.as_ref().filter(|(document, seed)| {
@@ -158,6 +162,11 @@ impl LinkedScreen {
             }),
             ..Results::default()
         };
+        results.weak_points.are_set_aside = view.has_detail();
+        let weak_points = Screen::of(&view, &lesson, &results).weak_points;
+        let weak_points =
+            weak_points.map(|figure| LinkedWeakPoints::measure(figure, main, &view)).transpose()?;
+        results.weak_points.table = weak_points.as_ref().map(|measured| &measured.table);
         let options = finding_options(&view, &lesson, &results);
         let worst = sides[worst_run(summaries.iter().copied(), options.metrics.first())];
         let before = earlier.filter(|_| results.are_compared(&options));
@@ -180,6 +189,7 @@ impl LinkedScreen {
             design: designs.link.second.as_ref().unwrap_or(&designs.link.first).0.clone(),
             earlier: earlier_run.map(|run| run.summary),
             is_about_whole_run: !matches!(elsewhere, Statement::Headline(_)),
+            weak_points,
         })
     }
 }

@@ -204,7 +204,7 @@ fn opening_link(block: &Resolved) -> Result<Link, Issues> {
     if let Some(step) = step.filter(|step| step.is_applied) {
         link.document = step_document(&link.document, &link.document, step.index)?;
     }
-    link.view = View { step, ..view }.parameters();
+    link.view = View { step, is_embed: true, ..view }.parameters();
     Ok(link)
 }
 

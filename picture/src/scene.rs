@@ -248,6 +248,7 @@ impl Element {
                 "data-column",
                 "data-zone",
                 "data-link",
+                "data-cell",
                 "role",
                 "aria-label",
                 "tabindex",

@@ -333,6 +333,15 @@ export async function analyse(page, name, press = click) {
   await press(button(page.locator(".analysis"), name));
 }
 
+/** The cells of the weak points, or the one with an id such as `db:hang`. */
+export const cells = (page, id) => page.locator(id ? `[data-cell="${id}"]` : "[data-cell]");
+
+/** Presses one of the buttons below the map of weak points. */
+export async function fromMap(page, name) {
+  await analyse(page, "What breaks it?");
+  await button(page.locator(".c-survey"), name).click();
+}
+
 /** What is said of the part that is selected. */
 export const inspector = (page) => page.locator("section.inspector");
 

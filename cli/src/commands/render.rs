@@ -17,6 +17,7 @@ use netsplit_picture::stage::Stage;
 use netsplit_picture::stage::picture::Framing;
 use netsplit_picture::theme::Theme;
 use netsplit_picture::{png, svg};
+use netsplit_replay::figures::weak_points::WeakPointFigure;
 use netsplit_replay::replay::narration;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::{DIAGRAM, Scenario};
@@ -60,7 +61,8 @@ pub(super) fn render(args: &Render) -> Result<CheckOutcome, Issues> {
     let shown = shown_link(args, &link, &times);
     let address = args.embed_source.then(|| shown.address());
     address.as_deref().map(super::link::check_link_opens).transpose()?;
-    let text = if args.stage {
+    // The weak points belong to no single run, so only the stage has them.
+    let text = if args.stage || View::read(&shown.view).weak_points.is_some() {
         draw_stage(args, &shown, &times)?
     } else {
         draw_figure(args, &link, &times)?
@@ -107,9 +109,11 @@ fn png_output<'a>(args: &Render, file: &'a Path) -> Result<Option<&'a Path>, Iss
 fn shown_link(args: &Render, link: &Link, times: &RenderTimes) -> Link {
     let mut view = View { is_embed: false, ..View::read(&link.view) };
     if args.figure.is_some() {
-        view = View { figure: args.figure.clone(), pictures: Pictures::Figure, ..view };
+        let figure = args.figure.clone();
+        view = View { figure, weak_points: None, pictures: Pictures::Figure, ..view };
     } else if args.chart.is_some() {
-        view = View { chart: args.chart.clone(), pictures: Pictures::Charts, ..view };
+        let chart = args.chart.clone();
+        view = View { chart, weak_points: None, pictures: Pictures::Charts, ..view };
     }
     // The page would otherwise open a lab at its introduction, which is another run.
     if link.lab.is_some() && view.step.is_none() {
@@ -128,7 +132,7 @@ fn draw_stage(args: &Render, link: &Link, times: &RenderTimes) -> Result<Option<
     let times = if args.animate { stage.playback(times.range, FRAME_COUNT) } else { stage.still() };
     let widens = args.width.is_none() && !link.document.positions().is_empty();
     let framing =
-        Framing { controls: &stage.controls(), is_figure_alone: false, width: args.width, widens };
+        Framing { controls: &stage.controls(), is_figure_alone: !args.stage, width: args.width, widens };
     let picture = Progress::spinner("drawing").finish_after(|| stage.picture(framing, &times))?;
     Ok(Some(
         picture.to_svg(theme(args, link), scale_to_fit(picture.size(), args.width, args.height)),
@@ -210,9 +214,11 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
     ))
 }
 
-/// The screen that the web page would show for this link's run.
+/// The screen that an embed would show for this link's run.
 fn linked_screen(args: &Render, link: &Link, run: &Run) -> Result<LinkedScreen, Issues> {
     let mut link = link.clone();
+    link.view.retain(|(name, id)| name != "figure" || WeakPointFigure::named(id).is_none());
+    link.view.insert(0, ("embed".to_owned(), "1".to_owned()));
     if let Some(figure) = &args.figure {
         link.view.insert(0, ("figure".to_owned(), figure.clone()));
     }

@@ -3,6 +3,7 @@
 use netsplit_base::time::Span;
 use netsplit_replay::figures::cursor::Focus;
 use netsplit_replay::figures::example::Example;
+use netsplit_replay::figures::weak_points::WeakPointFigure;
 use netsplit_scenario::scenario::DIAGRAM;
 use netsplit_scenario::scenario::Tab;
 use netsplit_scenario::scenario::part_slider::PartSlider;
@@ -39,6 +40,14 @@ pub struct View {
     pub fix: Option<String>,
     /// The id of the figure.
     pub figure: Option<String>,
+    /// The figure of the weak points, which takes the place of `figure` and has the same parameter.
+    pub weak_points: Option<WeakPointFigure>,
+    /// The id of its selected cell.
+    pub cell: Option<String>,
+    /// The proposed changes that its cells include, as `PATH=VALUE`.
+    pub changes: Vec<String>,
+    /// True for a link from before the map of weak points, which never opens on it unasked. It is no parameter.
+    pub predates_weak_points: bool,
     /// The time at which playback is paused.
     pub at: Option<f64>,
     /// What the screen is about.
@@ -158,6 +167,7 @@ impl View {
         let step = |name, is_applied| {
             Some(ViewStep { index: value(name)?.parse::<u32>().ok()?.checked_sub(1)?, is_applied })
         };
+        let weak_points = value("figure").and_then(WeakPointFigure::named);
         let fault = value(ACTED).and_then(read_acted);
         let example = value("example").and_then(Example::parse);
         let mut pictures = [Pictures::Both, Pictures::Diagram, Pictures::Charts].into_iter();
@@ -168,7 +178,10 @@ impl View {
             earlier: text(CHANGED_FROM),
             baseline: text("baseline"),
             names: [text("name-a"), text("name-b")],
-            figure: text("figure"),
+            figure: text("figure").filter(|_| weak_points.is_none()),
+            weak_points,
+            cell: text("cell"),
+            changes: value("changes").map_or_else(Vec::new, read_list),
             fix: text("fix"),
             subject: text("check").map_or_else(|| Subject::of(fault, example), Subject::Check),
             follow: value(FOLLOW).and_then(read_follow),
@@ -210,7 +223,9 @@ impl View {
             ("proof", self.proof.clone()),
             ("stretch", self.stretch.map(range)),
             ("chart", self.chart.clone()),
-            ("figure", self.figure.clone()),
+            ("figure", self.weak_points.map(|it| it.id().to_owned()).or(self.figure.clone())),
+            ("cell", self.cell.clone()),
+            ("changes", (!self.changes.is_empty()).then(|| write_list(&self.changes))),
             ("tiles", self.tiles.as_deref().map(write_list)),
             ("tile", self.tile.clone()),
             ("controls", self.controls.as_deref().map(write_list)),
@@ -262,6 +277,14 @@ impl View {
         self.earlier.is_some()
     }
 
+    /// True if the view opens a chart or the events of its run.
+    pub fn has_detail(&self) -> bool {
+        self.chart.is_some()
+            || self.proof.is_some()
+            || self.tab.is_some_and(|tab| tab != Tab::Charts)
+            || self.explore.as_deref() == Some("events")
+    }
+
     /// False if the view asks for the architecture diagram.
     pub fn allows_figure(&self) -> bool {
         self.pictures != Pictures::Diagram || self.figure.is_some()
@@ -288,6 +311,7 @@ mod tests {
             "explore=events&tab=operations&select=app/1->db&proof=linearizable&stretch=3.1s-3.4s",
             "chart=latency&figure=diagram&tiles=p99,availability&tile=p99&controls=&step=2",
             "controls=rate,nodes.db.concurrency&in-step=1&answer=0&name-a=Old&name-b=New&baseline=seed%3D2",
+            "figure=weak-points-table&cell=db:hang&changes=nodes.app.replicas%3D3,seed%3D2",
             "baseline=&fix=Retry+once.&check=availability",
             "changed-from=&example=5-t7&acted=5.85s,5.82s,37&follow=5.82s,37",
         ] {

@@ -9,3 +9,4 @@ pub mod message_fault;
 pub mod race;
 pub mod screen;
 pub mod session;
+pub mod weak_points;

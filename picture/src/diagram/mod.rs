@@ -22,7 +22,7 @@ use crate::figure::{Painting, paint_cards};
 use crate::geometry::Rect;
 use crate::layout::seats::Seats;
 use crate::layout::{Layout, Sheet};
-use crate::scene::Scene;
+use crate::scene::{Element, Scene};
 
 pub(crate) use words::describe_drawn;
 
@@ -109,6 +109,18 @@ impl Diagram {
         highlight: &Highlight,
         adjust: &dyn Fn(&mut Drawing),
     ) -> Drawn {
+        self.draw_with_cells(sheet, frame, marks, highlight, adjust).0
+    }
+
+    /// Also returns the buttons of the cards' cells.
+    pub(crate) fn draw_with_cells(
+        &self,
+        sheet: &Sheet,
+        frame: &Frame,
+        marks: &Marks,
+        highlight: &Highlight,
+        adjust: &dyn Fn(&mut Drawing),
+    ) -> (Drawn, Vec<Element>) {
         let topology = &self.topology;
         let selected_node = match &marks.selected {
             Some(Selected::Node(name)) => topology.nodes.iter().position(|node| node.name == *name),
@@ -131,12 +143,13 @@ impl Diagram {
             let rect = canvas.targets.replica_box(&process.name, node).unwrap_or(node);
             canvas.draw_rect(Paint::Class("p-evidence"), rect.grown(3.0), 6.0);
         }
-        let (mut scene, targets) = canvas.finish(String::new());
+        let (mut scene, mut targets) = canvas.finish(String::new());
+        let cells = std::mem::take(&mut targets.cells);
         scene.label = describe_drawn(&scene, &drawing);
         scene.interactive = marks.interactive;
         if marks.interactive || marks.selected.is_some() {
             scene.elements.extend(buttons::Buttons { topology, frame, marks }.layers(targets));
         }
-        Drawn { scene, nodes, subject }
+        (Drawn { scene, nodes, subject }, cells)
     }
 }

@@ -5,6 +5,7 @@
 mod beats;
 pub(crate) mod canvas;
 pub(crate) mod card;
+pub(crate) mod cells;
 mod clearance;
 mod cluster;
 pub(crate) mod design;

@@ -24,6 +24,8 @@ pub(crate) struct ClickTargets {
     /// The name of each region or zone, and the box of that name.
     pub zones: Vec<(String, Rect)>,
     messages: Vec<ClickTarget>,
+    /// The buttons of the cells of the weak points.
+    pub cells: Vec<Element>,
 }
 
 pub(crate) struct ClickTarget {

@@ -115,6 +115,9 @@ impl Stage {
     /// # Errors
     /// With the ids of the figures.
     pub fn check_figure(&self, id: &str) -> Result<(), Issue> {
+        if self.linked.weak_points.is_some() {
+            return Ok(());
+        }
         let check = |panel: &Panel| {
             Renderer::new(&panel.document, &panel.run, None, None)?.figure(id, 0.0).map(drop)
         };
@@ -144,8 +147,11 @@ impl Stage {
         Times { instants: vec![self.still_time()], still: 0 }
     }
 
-    /// A time range in `count` frames, at the pace of playback.
+    /// A time range in `count` frames, at the pace of playback. The weak points have no time.
     pub fn playback(&self, range: (f64, f64), count: usize) -> Times {
+        if self.linked.weak_points.is_some() {
+            return self.still();
+        }
         let instants = self.linked.speed.instants(range, count);
         let still = self.still_time();
         Times {
@@ -191,6 +197,9 @@ impl Stage {
         times: &Times,
         has_statement: bool,
     ) -> Result<Vec<Vec<Scene>>, Issue> {
+        if let Some(weak_points) = &self.linked.weak_points {
+            return Ok(vec![vec![weak_points.draw(room)]]);
+        }
         let (clip, screen) = (self.clip(), &self.linked.screen);
         let callout = if has_statement || screen.callout == Callout::OnTopic {
             &screen.callout

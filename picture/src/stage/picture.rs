@@ -131,7 +131,7 @@ impl Stage {
     fn chart(&self, width: f64, times: &Times) -> Vec<Scene> {
         let plot = self.linked.screen.scorecard.as_ref().and_then(|card| card.plot.as_ref());
         let runs = (&self.panels[0].run.summary, self.linked.earlier.as_ref());
-        plot.filter(|_| self.view.pictures != Pictures::Charts)
+        plot.filter(|_| self.view.pictures != Pictures::Charts && self.linked.weak_points.is_none())
             .map_or_else(Vec::new, |plot| bounded::draw(plot, runs, width, &times.instants))
     }
 
@@ -294,6 +294,7 @@ fn paragraph(statement: &Statement) -> Line {
         | Statement::Impact(words)
         | Statement::Cause(words)
         | Statement::Change(words, _)
+        | Statement::WeakPoint(words)
         | Statement::Race(words) => words.iter().fold(Line::default(), add),
         other => Line::of(plain, &other.text()),
     }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { afterRun, alert, analyse, button, dialog, dock, fromHeader, goToTry, openGallery, settled, shows, slider, startEditing, violations } from "../page.mjs";
+import { afterRun, alert, analyse, button, cells, dialog, dock, fromHeader, goToTry, openGallery, settled, shows, slider, startEditing, violations } from "../page.mjs";
 import { SHOP, text, write } from "../workspace.mjs";
 
 /** @import { Locator, Page } from "playwright-core" */
@@ -66,8 +66,8 @@ export const tests = {
     const page = await write(await world.open(), INCIDENTS);
     await button(page, "Done").click();
     const before = await stored(page);
-    await analyse(page, "Stress each part");
-    await afterRun(page, () => button(dialog(page), "Open this run").click({ timeout: 120_000 }));
+    await analyse(page, "What breaks it?");
+    await afterRun(page, () => cells(page, "db:crash").click());
     await shows(page.locator(".saved"), "Testing");
     assert.deepEqual(await stored(page), before);
     await page.reload();

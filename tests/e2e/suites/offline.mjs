@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { PATIENCE, SITE, World, serve } from "../harness.mjs";
-import { afterRun, analyse, button, explore, metrics, slider, state } from "../page.mjs";
+import { afterRun, analyse, button, explore, fromMap, metrics, slider, state } from "../page.mjs";
 
 export const tests = {
   "after Make available offline, every lab and the tools open without a connection": async ({ browser }) => {
@@ -39,7 +39,7 @@ export const tests = {
       await afterRun(page, () => slider(page, "rate").press("ArrowRight"));
       await analyse(page, "Check 30 seeds");
       await page.locator("[data-compared]").first().waitFor();
-      await analyse(page, "Advice");
+      await fromMap(page, "Design advice");
       await page.getByRole("heading", { name: /^Recommendations/ }).waitFor();
       await page.goto(world.address("?lab=quorum"));
       await page.waitForFunction(() => document.documentElement.dataset.state === "ready");

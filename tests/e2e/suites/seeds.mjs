@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { PATIENCE } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, afterRun, analyse, button, detail, explore, slider, typed, violations } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, afterRun, analyse, button, detail, explore, fromMap, slider, typed, violations } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 } };
 
@@ -145,7 +145,7 @@ export const tests = {
 
   "a failure is found, made small, and opens at its evidence": async (world) => {
     const page = await world.open("?lab=start");
-    await analyse(page, "Find a failure");
+    await fromMap(page, "Try random faults");
     const found = page.locator("[data-found]");
     await found.waitFor();
     await ended(page);

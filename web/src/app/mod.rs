@@ -104,6 +104,7 @@ fn Page(props: &SessionProps) -> Html {
     prefetch::use_hint(&state, &client, is_visible && !state.race.is_active());
     use_default_curves(&state);
     simple::race::use_race(&state, is_visible);
+    simple::weak_points::survey::use_survey(&state, is_visible);
     use_path_controls(&state);
     crate::lesson::progress::use_progress(&state);
     let is_outdated = pending::use_outdated(&state);

@@ -116,6 +116,11 @@ pub fn push(address: &str) {
         history.and_then(|history| history.push_state_with_url(&JsValue::NULL, "", Some(address)));
 }
 
+/// Adds a copy of the current history entry, with its data.
+pub fn duplicate_entry() {
+    let _ = window().history().and_then(|history| history.push_state(&history.state()?, ""));
+}
+
 /// Replaces the URL of the current history entry. Does nothing in a frame that forbids it.
 pub fn replace(address: &str) {
     let address = &address_bar_url(address);

@@ -1,8 +1,10 @@
 //! The Analyse tab: questions that take more runs to answer.
 
+use netsplit_replay::figures::weak_points::WeakPointFigure;
 use yew::prelude::*;
 
 use super::rows;
+use crate::store::weak_points::WeakPointAction;
 use crate::store::{Action, Dialog, Range, StateHandle, Topic};
 use netsplit_scenario::scenario::Tab;
 
@@ -16,17 +18,15 @@ pub(super) fn draw(state: &StateHandle) -> Html {
         let onclick = dispatch.callback(move |_| Action::Study(Some(topic.clone())));
         rows::tool(title, method, None, onclick)
     };
+    let open_map =
+        dispatch.callback(|_| Action::WeakPoints(WeakPointAction::Open(WeakPointFigure::Map)));
     html! {
         <div class="analysis">
             <h2>{ "Improve" }</h2>
             if state.misses_own_slo() && !state.lacks_results() {
                 { dialog("How do I meet the SLOs?", "Find a fix, and see it beside the design", Dialog::Fix) }
             }
-            <details class="fold">
-                <summary class="item tool"><span>{ "What breaks it? " }<small>{ "Find the weak points of the design" }</small></span></summary>
-                { dialog("Review the design", "Advice on risks and ineffective settings", Dialog::Advice) }
-                { study("Try random faults", "Find a failure, then shrink it", Topic::Search(None)) }
-            </details>
+            { rows::tool("What breaks it?", "Crash, hang and slow each part", None, open_map) }
             { study("How little can it cost?", "Find the cheapest design within the SLOs", Topic::Cheapest(None)) }
             <h2>{ "Understand" }</h2>
             { rows::tool("Why are requests slow or failing?", "Break down their time and their errors", None, dispatch.callback(|_| Action::Tab(Tab::Latencies))) }

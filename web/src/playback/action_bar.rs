@@ -14,7 +14,8 @@ use crate::store::{Action, FaultList, Section, State, StateHandle};
 use crate::ui::fitted::Fitted;
 use crate::ui::pointer::click_verb;
 
-pub(crate) fn draw(state: &StateHandle) -> Html {
+/// `lead` is a button that stands before the others.
+pub(crate) fn draw(state: &StateHandle, lead: Html) -> Html {
     let settings = &state.settings;
     let playback = &state.playback;
     let shows_buttons = state.runs.summary().is_some()
@@ -34,6 +35,7 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
             <div aria-live={(!playback.is_playing()).then_some("polite")}>
                 if let Some(sentence) = sentence { <Fitted class="is-message">{ sentence }</Fitted> } else { <p>{ click_hint(state) }</p> }
             </div>
+            { lead }
             if shows_buttons {
                 if state.view.is_embed { { button("Undo", settings.can_undo(), |_| Action::Undo) } }
                 { button("Reset", can_reset, |_| Action::ResetStep) }

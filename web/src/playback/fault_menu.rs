@@ -130,7 +130,7 @@ impl DisplayedRun {
             cursor: state.playback.cursor(),
             entries: state.edits.field_inputs().clone(),
             is_embed: state.view.is_embed,
-            is_playing: state.playback.is_playing(),
+            is_playing: state.playback.is_playing() && !state.shows_weak_points(),
             dispatch: state.dispatcher(),
         })
     }

@@ -81,6 +81,7 @@ pub(crate) fn use_playing(
         || state.edits.is_busy()
         || !state.runs.is_current()
         || state.race.is_pending(&state.settings)
+        || state.shows_weak_points()
         || state.layout.dialog().is_some();
     let dependencies = (
         state.playback.is_playing() && is_visible && !should_wait && state.runs.shown_id() > 0,

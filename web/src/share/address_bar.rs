@@ -1,12 +1,15 @@
 //! Keeps the address bar in sync with the application state.
 
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
 use gloo_timers::callback::Timeout;
 use netsplit_session::session::message::Message;
 use yew::prelude::*;
 
 use crate::browser::address;
 use crate::lesson::loading;
-use crate::store::{DEBOUNCE_MS, HistoryMode, SavedContent, StateHandle};
+use crate::store::{Action, DEBOUNCE_MS, HistoryMode, SavedContent, StateHandle};
 use crate::ui::listener::use_listener;
 use crate::workers::session::SessionClient;
 
@@ -41,7 +44,7 @@ fn use_failed_link(state: &StateHandle) -> bool {
     error.is_some() && *settings_at_failure == settings
 }
 
-/// Synchronizes the URL with the view, and handles Back and Forward.
+/// Synchronizes the URL with the view.
 #[hook]
 pub(crate) fn use_address(state: &StateHandle) {
     // Push the history entry during rendering, so that it exists before autosave attaches a version to it.
@@ -101,10 +104,28 @@ pub(crate) fn use_address(state: &StateHandle) {
     use_effect_with((settings, view), move |_| {
         restarted_timer.replace(should_sync.then(|| Timeout::new(DEBOUNCE_MS, record_view)));
     });
+    use_navigation(state, debounce_timer);
+}
+
+/// Handles Back and Forward. The incident of a cell has its own entry, from which Back returns to the map without reopening the design.
+#[hook]
+fn use_navigation(state: &StateHandle, debounce_timer: Rc<RefCell<Option<Timeout>>>) {
+    // The entry outlasts a trial that the page's own button ends, and serves the next one.
+    let has_cell_entry = use_memo(state.settings.origin().serial_number, |_| Cell::new(false));
+    use_memo(state.is_watching_cell() && !state.view.is_embed, |is_watching| {
+        if *is_watching && !has_cell_entry.replace(true) {
+            address::duplicate_entry();
+        }
+    });
+    let latest_entry = use_mut_ref(|| Rc::clone(&has_cell_entry));
+    latest_entry.replace(has_cell_entry);
     let dispatch = state.dispatcher();
     use_listener("popstate", move |_: &web_sys::Event| {
         // The pending view belongs to the entry that the user has left.
         debounce_timer.take();
+        if latest_entry.borrow().take() && dispatch.latest().is_watching_cell() {
+            return dispatch.dispatch(Action::DiscardTrial);
+        }
         let (query, fragment) = address::parts();
         loading::fetch_and_open(query, fragment, HistoryMode::Replace, dispatch.clone());
     });

@@ -13,6 +13,8 @@ use crate::ui::copy::Copy;
 use crate::ui::{input_value, labelled_dropdown};
 
 const LINK_FORMATS: &[CodeFormat] = &[CodeFormat::Link, CodeFormat::MarkdownLink];
+const WEAK_POINT_FORMATS: &[CodeFormat] =
+    &[CodeFormat::Link, CodeFormat::MarkdownLink, CodeFormat::MarkdownTable];
 const EMBED_FORMATS: &[CodeFormat] = &[CodeFormat::Block, CodeFormat::Element, CodeFormat::Iframe];
 const THEMES: [(&str, &str); 3] = [("auto", "Automatic"), ("light", "Light"), ("dark", "Dark")];
 
@@ -29,7 +31,12 @@ pub(super) fn Code(props: &CodeProps) -> Html {
     let chosen_format = use_state(String::new);
     let theme = use_state(|| "auto".to_owned());
     let title = use_state(|| state.title().map_or_else(|| state.heading(), str::to_owned));
-    let formats = if props.is_embed { EMBED_FORMATS } else { LINK_FORMATS };
+    let table = state.weak_points.shown().filter(|it| state.shows_weak_points() && it.is_complete());
+    let formats = match table {
+        _ if props.is_embed => EMBED_FORMATS,
+        Some(_) => WEAK_POINT_FORMATS,
+        None => LINK_FORMATS,
+    };
     let format =
         *formats.iter().find(|format| format.label() == *chosen_format).unwrap_or(&formats[0]);
     let view = if props.is_embed {
@@ -38,7 +45,7 @@ pub(super) fn Code(props: &CodeProps) -> Html {
         state.linked_view()
     };
     let url = address::absolute(&view.address());
-    let text = use_memo((url.clone(), format), |_| format.write(&view, state));
+    let text = use_memo((url.clone(), format, table.cloned()), |_| format.write(&view, state));
     let dropdown =
         |label, chosen: &str, options: &[(&str, &str)], choice: UseStateSetter<String>| {
             let options =
@@ -101,7 +108,9 @@ fn length_warning(length: usize) -> Html {
 }
 
 fn description(format: CodeFormat, url: String) -> Html {
-    if LINK_FORMATS.contains(&format) {
+    if format == CodeFormat::MarkdownTable {
+        return html! { <p>{ "Each harm links to its run, and each link holds the whole design." }</p> };
+    } else if LINK_FORMATS.contains(&format) {
         return html! { <p>{ "The link opens the numbers, figure and sliders that you see now." }</p> };
     }
     html! {

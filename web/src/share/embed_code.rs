@@ -5,6 +5,7 @@ use netsplit_labs::view::View;
 use netsplit_picture::diagram::{Diagram, Marks};
 use netsplit_picture::embed_height::{FIGURE_SIZE, extra_height};
 use netsplit_picture::layout::Sheet;
+use netsplit_picture::weak_points::{WeakPoints, diagram_of};
 use netsplit_session::session::simple_view::blueprint;
 
 use crate::browser::address;
@@ -25,6 +26,8 @@ const SLIDER_ROW_HEIGHT: usize = 70;
 pub(super) enum CodeFormat {
     Link,
     MarkdownLink,
+    /// The table of the weak points.
+    MarkdownTable,
     Block,
     Element,
     Iframe,
@@ -35,6 +38,7 @@ impl CodeFormat {
         match self {
             Self::Link => "Link",
             Self::MarkdownLink => "Markdown link",
+            Self::MarkdownTable => "Markdown table",
             Self::Block => "Markdown block",
             Self::Element => "Web component",
             Self::Iframe => "iframe",
@@ -48,6 +52,10 @@ impl CodeFormat {
         match self {
             Self::Link => url,
             Self::MarkdownLink => format!("[{}]({url})", markdown_text(&title)),
+            Self::MarkdownTable => {
+                let text = state.weak_points.shown().map(|table| table.markdown(&address::base()));
+                text.transpose().map_or_else(|issues| issues.to_string(), Option::unwrap_or_default)
+            }
             Self::Block => {
                 let height = own_height(view, state).map(|height| format!("height: {height}\n"));
                 fenced(&(block_text(&state.link_request(), view) + &height.unwrap_or_default()))
@@ -86,7 +94,13 @@ fn own_height(view: &View, state: &State) -> Option<usize> {
     let tiles = state.screen.scorecard.as_ref()?.tiles.len();
     let (topology, frame) = state.stage().drawn_frame()?;
     let mut figure_height = FIGURE_SIZE.1;
-    if !state.stage().shows_figure() || !view.allows_figure() {
+    if let Some(figure) = view.weak_points {
+        let (design, map) = (state.weak_points.shown()?.design()?, &state.weak_point_map()?);
+        let (diagram, changes) = (&diagram_of(design), &design.changes);
+        let sheet = Sheet::fixed(FIGURE_SIZE, state.design().positions());
+        let drawn = WeakPoints { figure, map, diagram, changes }.draw(&sheet, false);
+        figure_height = figure_height.max(drawn.scene.height);
+    } else if !state.stage().shows_figure() || !view.allows_figure() {
         let design = state.design();
         let tags = FaultList::of(design).tags(&topology);
         let diagram = Diagram::of_design(topology, blueprint(design).clone(), tags);

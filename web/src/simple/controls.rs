@@ -5,11 +5,12 @@ use netsplit_base::params::Kind;
 use netsplit_base::sort;
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_scenario::scenario::part_slider::PartSlider;
-use netsplit_scenario::scenario::{ControlState, Widget};
+use netsplit_scenario::scenario::{ControlState, StandardSlider, Widget};
 use netsplit_session::session::Design;
 use netsplit_session::session::curves::{Curve, coarse_scale};
 use netsplit_session::session::scale::Scale;
 use netsplit_session::session::simple_view::{is_immune, is_slider, slider_paths};
+use netsplit_session::weak_points::LoadLimit;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -35,6 +36,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
             curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={curve_metrics(state)} race={RaceCurves::of(&state.race)} trigger={state.race.trigger().cloned()}
             in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.addable_controls()}
             is_compact={state.settings.step_index().is_none() && !state.view.is_embed} names_checks={state.screen.scorecard.is_some()}
+            load_limit={state.weak_points.shown().filter(|_| state.shows_weak_points()).and_then(|table| table.load_limit())}
             design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
     }
 }
@@ -72,6 +74,8 @@ struct ControlsProps {
     metrics: Vec<Metric>,
     race: Option<RaceCurves>,
     trigger: Option<Trigger>,
+    /// What the weak points say of the load.
+    load_limit: Option<LoadLimit>,
     dispatch: Dispatch,
 }
 
@@ -99,7 +103,12 @@ fn track(props: &ControlsProps, control: &ControlState, kind: Kind, scale: &Scal
                 html! { <p class="c-note">{ format!("Only a test: Apply keeps your {value}.") }</p> },
             );
         }
-        return curve::plain_track(ends);
+        return match &props.load_limit {
+            Some(limit) if control.standard == Some(StandardSlider::Load) => {
+                curve::limited_track(limit, scale)
+            }
+            _ => curve::plain_track(ends),
+        };
     }
     if let Some(race) = &props.race {
         return race.draw(&control.name, (kind, scale), &props.metrics, ends);

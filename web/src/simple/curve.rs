@@ -6,6 +6,7 @@ use netsplit_base::summary::Metric;
 use netsplit_scenario::censoring::bound_prefix;
 use netsplit_session::session::curves::{Curve, Point, is_clear_change};
 use netsplit_session::session::scale::Scale;
+use netsplit_session::weak_points::LoadLimit;
 use yew::prelude::*;
 
 use super::plot;
@@ -173,6 +174,19 @@ pub(super) fn end_labels(kind: Kind, scale: &Scale) -> Html {
 /// Renders a track without a curve, above `caption`.
 pub(super) fn plain_track(caption: Html) -> Html {
     html! { <div class="c-curve"><div class="c-track" />{ caption }</div> }
+}
+
+/// Renders the track of the load slider, which is red from the load at which an SLO fails.
+pub(super) fn limited_track(limit: &LoadLimit, scale: &Scale) -> Html {
+    let fraction = |load| (f64::from(scale.position(load)) - 0.5) / f64::from(scale.last().max(1));
+    html! {
+        <div class="c-curve">
+            <div class="c-track">
+                if let Some(load) = limit.breaks { <i class="c-fails" style={plot::span_style(fraction(load), 1.0)} /> }
+            </div>
+            <p class="c-limit" title={limit.text.clone()}>{ &limit.label }</p>
+        </div>
+    }
 }
 
 /// What the note below a track may say.

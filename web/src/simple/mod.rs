@@ -14,6 +14,7 @@ mod statement;
 mod tiles;
 mod timeline;
 mod trial;
+pub(crate) mod weak_points;
 
 use netsplit_session::session::WELCOME;
 use netsplit_session::session::simple_view::question;
@@ -58,12 +59,18 @@ pub(crate) fn draw(
                 if state.race.is_active() { { race::draw(state, statement) } }
                 if let Some(editor) = slots.editor {
                     { editor }
+                } else if let Some(figure) = state.screen.weak_points {
+                    { weak_points::draw(state, figure) }
                 } else if !state.race.is_active() {
-                    { state.at_cursor(move |state| stage::draw(state, paint_stage)) }{ state.at_cursor(action_bar::draw) }
+                    { state.at_cursor(move |state| stage::draw(state, paint_stage)) }{ state.at_cursor(|state| action_bar::draw(state, weak_points::open_button(state))) }
                 }
-                { state.at_cursor(move |state| timeline::draw(state, &on_step)) }
+                if !state.shows_weak_points() { { state.at_cursor(move |state| timeline::draw(state, &on_step)) } }
                 if paint_stage >= PaintStage::Panel { { state.at_cursor(below_timeline) } }
-                if slots.has_controls { { controls::draw(state) } }
+                if let Some(list) = weak_points::fixes::draw(state) {
+                    { list }
+                } else if slots.has_controls {
+                    { controls::draw(state) }
+                }
             </div>
         </main>
     }

@@ -51,7 +51,11 @@ fn results(state: &StateHandle, statement: Html) -> Html {
                     { check_summary(state, summary, is_open) }
                 }
                 { seed_button(state, summary) }
-                { change::fix_button(state) }
+                if state.shows_weak_points() {
+                    { super::weak_points::fixes::button(state) }
+                } else {
+                    { change::fix_button(state) }
+                }
             </div>
         </section>
     }
@@ -157,7 +161,6 @@ pub(super) fn check_summary(state: &StateHandle, summary: &Summary, is_open: boo
     let has_chip = state.screen.scorecard.as_ref().is_some_and(|card| !card.tiles.is_empty())
         && worst.is_some_and(|check| check.is_slo);
     let text = match worst.filter(|_| has_chip) {
-        Some(slo) if slo.holds == CheckOutcome::No => Some("Checks".to_owned()),
         Some(slo) => Some(format!("SLO {}", slo.outcome())),
         None => text,
     };

@@ -19,12 +19,12 @@ pub(super) fn tone(state: &State) -> &'static str {
         || state.layout.section().is_some()
         || state.settings.page().is_some_and(|page| !page.tiles.is_empty());
     match &state.screen.statement {
-        Statement::Pending => "is-pending",
+        Statement::Pending | Statement::Interim(_) => "is-pending",
         Statement::Caption(_) if has_numbers => "is-caption",
         Statement::Caption(_) => "is-story",
         Statement::Opening(_) | Statement::Answer(_) => "is-answer",
         Statement::Headline(_) => "is-headline",
-        Statement::Diagnosis(_) | Statement::Impact(_) => "is-diagnosed",
+        Statement::Diagnosis(_) | Statement::Impact(_) | Statement::WeakPoint(_) => "is-diagnosed",
         Statement::Change(_, Some(true)) => "is-better",
         Statement::Change(_, Some(false)) => "is-worse",
         Statement::Change(_, None) | Statement::Race(_) => "is-explained",
@@ -49,6 +49,8 @@ pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
         | Statement::Impact(words)
         | Statement::Cause(words)
         | Statement::Change(words, _)
+        | Statement::WeakPoint(words)
+        | Statement::Interim(words)
         | Statement::Race(words) => words.iter().map(draw_words).collect(),
         Statement::Cue(at, text) => {
             html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ text }</> }
@@ -69,6 +71,7 @@ pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
         }),
     };
     let is_short = !matches!(statement, Statement::Diagnosis(_) | Statement::Impact(_))
+        && !state.shows_weak_points()
         && fits_statement(&statement.text());
     html! {
         <Fitted class={classes!("because", tone(state), is_short.then_some("is-short"), has_clauses.then_some("has-beats"))} role="status">

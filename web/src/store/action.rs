@@ -12,6 +12,7 @@ use netsplit_session::session::curves::DefaultCurves;
 use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::race::{RaceCommand, RaceReport};
+use super::weak_points::WeakPointAction;
 use super::{
     ActiveSlider, Dialog, DockAction, ErrorsMessage, EvidenceAction, HistoryMode, Ownership,
     Section, Selection, Topic,
@@ -187,6 +188,8 @@ pub enum Action {
     Raced(RaceReport),
     /// Starts a study; `None` closes it.
     Study(Option<Topic>),
+    /// Acts on the weak points.
+    WeakPoints(WeakPointAction),
     /// Shows or dismisses error messages.
     Errors(ErrorsMessage),
     /// Shows what the reader has left out of an input, once the preceding [`Self::Open`] has finished.
@@ -203,6 +206,7 @@ impl Action {
             Self::Reset
                 | Self::ResetStep
                 | Self::KeepTrial
+                | Self::WeakPoints(WeakPointAction::Apply)
                 | Self::Race(RaceCommand::Keep(_) | RaceCommand::Apply(_))
         ) || matches!(self, Self::Undo) && !can_redo
     }

@@ -46,9 +46,10 @@ impl Snapshot {
         self.designs.shown()
     }
 
-    /// A design that is not saved has nothing to lose, so a trial becomes part of it, unless a race offers the way back.
+    /// A design that is not saved has nothing to lose, so a trial becomes part of it, unless a race or the map offers the way back.
     fn with_settled_trial(mut self) -> Self {
-        if !self.origin.is_user_design.get() && !self.race.sets_design_aside() {
+        let has_way_back = self.race.sets_design_aside() || self.designs.is_watching_cell();
+        if !self.origin.is_user_design.get() && !has_way_back {
             self.designs.keep_trial();
         }
         self

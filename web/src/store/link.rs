@@ -1,6 +1,7 @@
 //! Prepares the page's [`View`] for sharing: adds the runs, the step and the panel, and leaves out what the recipient gets by default.
 
 use netsplit_labs::view::{View, ViewStep};
+use netsplit_replay::figures::weak_points::WeakPointFigure;
 use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
 use netsplit_scenario::scenario::{DIAGRAM, Tab};
 use netsplit_session::session::Design;
@@ -92,6 +93,7 @@ impl State {
             title: self.title().filter(|title| *title != self.heading()).map(str::to_owned),
             ..self.view_of_runs()
         };
+        self.add_weak_points(&mut view);
         // The step opens its race again. An embed lists the sides, so that its host reserves their height.
         if self.race.is_of_step() && !is_embed {
             view = View { baseline: None, earlier: None, names: [None, None], ..view };
@@ -118,6 +120,23 @@ impl State {
             view = View { from: opened.from, to: opened.to, pictures: opened.pictures, ..view };
         }
         view
+    }
+
+    /// An untested design opens on its map, so its link names any other figure. An embed names the map.
+    fn add_weak_points(&self, view: &mut View) {
+        let opens_on_map = self.screen.is_untested && !view.is_embed;
+        let Some(figure) = self.screen.weak_points else {
+            if opens_on_map && !self.race.is_active() {
+                view.figure = Some(self.stage().wanted_figure().to_owned());
+            }
+            return;
+        };
+        // A selected part would imply the diagram.
+        let is_implied = opens_on_map && figure == WeakPointFigure::Map && view.select.is_none();
+        (view.figure, view.weak_points) = (None, (!is_implied).then_some(figure));
+        (view.at, view.follow) = (None, None);
+        view.cell.clone_from(&self.view.cell);
+        view.changes.clone_from(&self.view.changes);
     }
 
     /// The tile that the reader chose, if it is still the selected one.

@@ -21,6 +21,7 @@ pub(super) use super::settings::SettingsMessage;
 pub(super) use super::sliders::SlidersMessage;
 pub(super) use super::study::StudiesMessage;
 pub(super) use super::view::ViewMessage;
+pub(super) use super::weak_points::WeakPointsMessage;
 pub(super) use super::workspace::WorkspaceMessage;
 
 /// The messages that an update returns. They are delivered depth-first: a message's own effects come before the next message.
@@ -72,5 +73,6 @@ recipients! {
     Studies(StudiesMessage),
     Layout(LayoutMessage),
     View(ViewMessage),
+    WeakPoints(WeakPointsMessage),
     Workspace(WorkspaceMessage),
 }

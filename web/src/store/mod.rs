@@ -44,6 +44,7 @@ pub mod study;
 mod target;
 mod trial;
 mod view;
+pub mod weak_points;
 mod workspace;
 
 pub use action::{Action, Destination, Intervention};
@@ -92,6 +93,7 @@ pub struct State {
     pub(crate) sliders: sliders::Sliders,
     slots: slider_slots::SliderSlots,
     pub(crate) studies: study::Studies,
+    pub(crate) weak_points: weak_points::WeakPoints,
     pub(crate) layout: layout::Layout,
     /// What the reader or the link has chosen to see.
     pub(crate) view: netsplit_labs::view::View,

@@ -26,6 +26,7 @@ use super::settings::Settings;
 use super::slider_slots::SliderSlots;
 use super::sliders::Sliders;
 use super::study::Studies;
+use super::weak_points::WeakPoints;
 use super::workspace::Workspace;
 use super::{EntryContext, HistoryMode, LoadError, Playback, Preferences, State};
 use crate::ui::shared::Shared;
@@ -87,6 +88,7 @@ impl State {
             sliders: Sliders::default(),
             slots: SliderSlots::default(),
             studies: Studies::default(),
+            weak_points: WeakPoints::default(),
             layout: Layout::for_link(link, preferences),
             view: super::view::for_link(link),
             screen: Shared::default(),

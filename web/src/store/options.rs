@@ -2,8 +2,8 @@
 
 use netsplit_base::sort;
 use netsplit_labs::view::{View, ViewStep};
-use netsplit_scenario::scenario::ControlState;
 use netsplit_scenario::scenario::part_slider::PartSlider;
+use netsplit_scenario::scenario::{ControlState, StandardSlider};
 use netsplit_session::session::Design;
 use netsplit_session::session::control_name;
 use netsplit_session::session::simple_view::{
@@ -104,10 +104,20 @@ impl State {
             });
             add_unique(&mut row, conditions, MAX_SCENARIO_CONTROLS);
         }
+        let load = self.design().standard.iter().filter(|control| self.keeps_load(control));
+        add_unique(&mut row, load.collect(), usize::MAX);
         if self.shows_own_design() || self.place().shows_scorecard() && options.controls.is_none() {
             self.fit_to_slots(&mut row, &others);
         }
         row.into_iter().cloned().collect()
+    }
+
+    /// True for the load slider beside the weak points, and beyond the breaking point to which it has been dragged there.
+    fn keeps_load(&self, control: &ControlState) -> bool {
+        let is_moved = control.is_changed() && self.slots.has(&control.name);
+        control.standard == Some(StandardSlider::Load)
+            && (self.view.controls.is_none() || !self.view.is_embed)
+            && (self.shows_weak_points() || is_moved && !self.race.is_active())
     }
 
     /// Untouched standard sliders give way, the last first. The others keep their places.
@@ -115,6 +125,7 @@ impl State {
         let gives_way = |control: &&ControlState| {
             control.standard.is_some()
                 && !control.is_changed()
+                && !self.keeps_load(control)
                 && !self.pins.added_sliders().contains(&control.name)
                 && self.sliders.last_moved() != Some(&control.name)
         };

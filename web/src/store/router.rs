@@ -58,6 +58,9 @@ impl State {
             {
                 state.deliver_with_effects(ComparisonMessage::ForgetEarlier.into());
             }
+            for effect in state.weak_point_consequences(&self) {
+                state.deliver_with_effects(effect);
+            }
             state.slots = state.next_slots();
         }
         Rc::new(state.with_screen())
@@ -92,6 +95,7 @@ impl State {
             layout,
             view,
             screen,
+            weak_points,
             workspace,
             ..
         } = self;
@@ -127,6 +131,7 @@ impl State {
             }
             Message::Runs(message) => return runs.update(message),
             Message::Settings(message) => return settings.update(message, workspace),
+            Message::WeakPoints(message) => return weak_points.update(message),
             Message::Layout(message) => layout.update(message),
             Message::Workspace(message) => return workspace.update(message),
             Message::Address(message) => address.update(message),
@@ -157,7 +162,7 @@ impl State {
             Action::PinNumber(id, is_pinned) => self.pin_number(id, is_pinned),
             Action::PinSlider(name, is_pinned) => effects![PinsMessage::Slider(name, is_pinned)],
             Action::Title(title) => effects![ViewMessage::Title(title)],
-            Action::Editor(is_open) => toggle_editor(is_open),
+            Action::Editor(is_open) => self.toggle_editor(is_open),
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
             Action::Edit(edit) => self.edit(edit),
             Action::Write(text, json) => enqueue(PendingChange::Write(text, json)),
@@ -206,6 +211,7 @@ impl State {
             Action::Race(command) => self.race_command(command),
             Action::Raced(report) => self.race_report(report),
             Action::Study(topic) => enqueue(PendingChange::Study(topic)),
+            Action::WeakPoints(action) => self.weak_point_effects(action),
             Action::Errors(message) => effects![message],
             Action::LeftOut(notes) => enqueue(PendingChange::LeftOut(notes)),
             Action::Theme(theme) => effects![LayoutMessage::Theme(theme)],
@@ -242,11 +248,25 @@ impl State {
         change
     }
 
-    /// The default figure is no choice, so that links need no `figure` parameter.
+    /// The workspace shows the author's design, and not what was being tried on it. An untested design leaves it for its map.
+    fn toggle_editor(&self, is_open: bool) -> Effects {
+        let mut effects = effects![WorkspaceMessage::Toggle(is_open)];
+        if is_open {
+            effects.extend(enqueue(PendingChange::EndTrial(Intent::Trial)));
+        } else if self.screen.is_untested {
+            effects.push(ViewMessage::Figure(None).into());
+        }
+        effects
+    }
+
+    /// The default figure is no choice, so that links need no `figure` parameter. That of an untested design is its map.
     fn choose_figure(&self, id: String) -> Effects {
         let default = self.stage().default_figure();
-        let is_default = id == self.figures.find(default).map_or(default, |name| &name.id);
-        effects![ViewMessage::Figure((!is_default).then_some(id))]
+        let is_default = id == self.figures.find(default).map_or(default, |name| &name.id)
+            && !self.screen.is_untested;
+        let mut effects = effects![ViewMessage::Figure((!is_default).then_some(id))];
+        effects.extend(self.shows_weak_points().then(|| ViewMessage::WeakPoints(None).into()));
+        effects
     }
 
     /// The statement is then about the tile, so the comparison ends. The default selection is no choice, so that links need no `tile`.
@@ -254,11 +274,16 @@ impl State {
         let view = View { tile: None, ..self.view.clone() };
         let default = self.runs.summary().map(|run| Scorecard::of(&view, self.design(), run));
         let is_default = default.is_some_and(|card| card.selected.as_ref() == Some(&id));
-        effects![
+        let mut effects = effects![
             ViewMessage::Tile((!is_default).then_some(id)),
             ComparisonMessage::ForgetEarlier,
             PlaybackMessage::ShowDiagnosis
-        ]
+        ];
+        // The weak points have no chart.
+        if self.shows_weak_points() {
+            effects.extend(self.choose_figure(self.stage().default_figure().to_owned()));
+        }
+        effects
     }
 
     fn pin_number(&self, id: String, is_pinned: bool) -> Effects {
@@ -304,6 +329,9 @@ impl State {
 
     /// Starts or pauses playback. Pausing keeps the figure on its current request.
     fn playback_effects(&self, should_play: bool) -> Effects {
+        if self.shows_weak_points() {
+            return Effects::new();
+        }
         let mut effects = effects![PlaybackMessage::Play(should_play)];
         if !should_play {
             let drawn_request = self.figures.drawing().and_then(|drawing| drawing.focus);
@@ -467,15 +495,6 @@ fn select(selection: Option<Selection>) -> Effects {
 
 fn rename(title: String) -> Effects {
     enqueue(PendingChange::set("title".to_owned(), title, false, Surface::DesignList))
-}
-
-/// The workspace shows the author's design, and not what was being tried on it.
-fn toggle_editor(is_open: bool) -> Effects {
-    let mut effects = effects![WorkspaceMessage::Toggle(is_open)];
-    if is_open {
-        effects.extend(enqueue(PendingChange::EndTrial(Intent::Trial)));
-    }
-    effects
 }
 
 /// Lets the finding after a change choose the example.

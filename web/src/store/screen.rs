@@ -12,7 +12,7 @@ use netsplit_session::screen::statement::Statement;
 use netsplit_session::screen::{Screen, misses_own_slo};
 use netsplit_session::session::explainer::{FindingKey, FindingRequest};
 
-use super::message::Effects;
+use super::message::{Effects, WeakPointsMessage};
 use super::race::{TradeOffKey, Variant};
 use super::{Baseline, State};
 use crate::ui::shared::Shared;
@@ -90,11 +90,30 @@ impl State {
             is_playing: playback.is_playing(),
             figure: self.figures.current().map(|figure| &**figure),
             cue: summary.and_then(|summary| story_cue(self.outline(), summary, playback.cursor())),
+            weak_points: self.weak_point_results(),
         }
     }
 
     /// Brings the screen up to date. It is replaced only if it differs, so that a frame of playback renders little.
     pub(super) fn with_screen(mut self) -> Self {
+        let mut screen = self.next_screen();
+        let has_cells = screen.weak_points.is_some() || self.has_cells_on_canvas();
+        let key = has_cells.then(|| self.survey_key());
+        let shown_key = self.weak_points.shown().map(|table| table.key());
+        if let Some(key) = key.filter(|key| shown_key != Some(key)) {
+            self.deliver_with_effects(WeakPointsMessage::Show(key).into());
+            screen = self.next_screen();
+        }
+        if screen != *self.screen {
+            let earlier = std::mem::replace(&mut self.screen, Shared::new(screen));
+            if earlier.statement != Statement::Pending {
+                self.earlier_screen = earlier;
+            }
+        }
+        self
+    }
+
+    fn next_screen(&self) -> Screen {
         let place = self.place();
         let mut results = self.results(&place);
         let latest = self.findings.latest_of_step(&place).map(|(key, _)| key);
@@ -109,13 +128,7 @@ impl State {
             race.trade_off = self.trade_off_key(&screen).and_then(|key| self.race.trade_off(&key));
             screen = Screen::of(&self.view, &place, &results);
         }
-        if screen != *self.screen {
-            let earlier = std::mem::replace(&mut self.screen, Shared::new(screen));
-            if earlier.statement != Statement::Pending {
-                self.earlier_screen = earlier;
-            }
-        }
-        self
+        screen
     }
 
     /// The statement to draw. An own design keeps its last one until the next arrives.

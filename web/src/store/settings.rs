@@ -175,7 +175,11 @@ impl Settings {
         if workspace.is_open() && has_own_steps {
             next.lesson_position = LessonPosition::start(next.designs.authored());
         }
+        let is_compared = !matches!(input.surface, Surface::Cell { .. } | Surface::Fixes);
         effects.extend(self.record_snapshot(next, input));
+        if !is_compared {
+            effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
+        }
         effects
     }
 
@@ -183,11 +187,11 @@ impl Settings {
         let race = self.race();
         let is_trial = match surface {
             Surface::DesignList => false,
-            Surface::Study => true,
+            Surface::Study | Surface::Cell { .. } => true,
             _ if race.is_readers() && !race.shows_home() => true,
             _ if workspace.is_open() => false,
             _ if race.is_readers() => surface == Surface::Stage,
-            Surface::Settings | Surface::Stage => self.designs().is_trying(),
+            Surface::Settings | Surface::Stage | Surface::Fixes => self.designs().is_trying(),
         };
         if is_trial { Intent::Trial } else { Intent::Edit }
     }
@@ -200,6 +204,12 @@ impl Settings {
         surface: Surface,
         workspace: &Workspace,
     ) -> Effects {
+        if let Surface::Cell { seed } = surface {
+            next.designs.watch_cell(design, std::mem::replace(&mut next.seed, seed));
+            // The incident's scenario has no story.
+            next.lesson_position = LessonPosition::start(&next.lesson_position.base);
+            return Effects::new();
+        }
         let intent = self.intent_of(surface, workspace);
         if intent == Intent::Edit && workspace.is_open() {
             self.origin().is_user_design.set(true);
@@ -224,7 +234,10 @@ impl Settings {
         }
         match intent {
             Intent::Edit => next.designs.keep_trial(),
-            Intent::Trial => next.designs.discard_trial(),
+            Intent::Trial => {
+                next.seed = next.designs.seed_of_map().unwrap_or(next.seed);
+                next.designs.discard_trial();
+            }
         }
         if !matches!(next.lesson_position.step, Step::Introduction(_)) {
             next.lesson_position = LessonPosition::start(&next.lesson_position.base);

@@ -2,8 +2,8 @@
 
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
-use netsplit_scenario::scenario::ControlState;
 use netsplit_scenario::scenario::part_slider::PartSlider;
+use netsplit_scenario::scenario::{ControlState, StandardSlider, Widget};
 use netsplit_session::session::simple_view::{all_controls, slider_paths};
 use netsplit_session::session::{control_name, has_part_slider};
 
@@ -38,9 +38,19 @@ impl State {
             if is_ambiguous || earlier.chain(&row).any(|other| other.label == control.label) {
                 control.label = setting_name(design, slider_paths(design, &control.name)[0]);
             }
+            self.extend_to_breaking_point(&mut control);
             row.push(control);
         }
         row
+    }
+
+    /// The load slider reaches the load at which an SLO fails.
+    fn extend_to_breaking_point(&self, control: &mut ControlState) {
+        let table = self.weak_points.shown().filter(|_| control.name == StandardSlider::Load.path());
+        let breaks = table.and_then(|table| table.load_limit()?.breaks);
+        if let (Widget::Slider { max, .. }, Some(breaks)) = (&mut control.editor, breaks) {
+            *max = max.max(breaks);
+        }
     }
 
     /// The name and label of each of the design's controls that the row lacks; `None` in an embed, which keeps its author's choice.

@@ -23,6 +23,10 @@ impl SliderSlots {
         self.fourth.as_ref()
     }
 
+    pub(super) fn has(&self, name: &String) -> bool {
+        self.names.contains(name)
+    }
+
     pub(super) fn has_shown_fourth(&self) -> bool {
         self.shown_fourth == self.fourth
     }

@@ -23,6 +23,10 @@ pub(super) enum Surface {
     Stage,
     /// A point of a study's chart, which is always a trial.
     Study,
+    /// A cell of the weak points, whose incident is always a trial. It may need another seed to show its harm.
+    Cell { seed: u32 },
+    /// The changes that Find fixes has proposed. The cells show their effect, so no runs are compared.
+    Fixes,
     /// My designs, where every change is an edit.
     DesignList,
 }
@@ -33,11 +37,13 @@ pub(crate) struct Designs {
     authored: Shared<Design>,
     /// An experiment, a side of a comparison, a step of a story, or the author's design under test sliders.
     trial: Option<Shared<Design>>,
+    /// The seed to return to, if the trial is the incident of a cell of the weak points.
+    seed_of_map: Option<u32>,
 }
 
 impl Designs {
     pub(super) fn of(authored: Shared<Design>) -> Self {
-        Self { authored, trial: None }
+        Self { authored, trial: None, seed_of_map: None }
     }
 
     /// The only design that is ever saved.
@@ -68,13 +74,26 @@ impl Designs {
         }
     }
 
+    pub(crate) fn is_watching_cell(&self) -> bool {
+        self.seed_of_map.is_some()
+    }
+
+    pub(super) fn seed_of_map(&self) -> Option<u32> {
+        self.seed_of_map
+    }
+
+    /// Puts the design with a cell's incident on the stage.
+    pub(super) fn watch_cell(&mut self, design: Shared<Design>, seed_of_map: u32) {
+        (self.trial, self.seed_of_map) = (Some(design), Some(seed_of_map));
+    }
+
     /// Replaces the author's design, while the trial goes on.
     pub(super) fn edit_behind_trial(&mut self, authored: Shared<Design>) {
         self.authored = authored;
     }
 
     pub(super) fn discard_trial(&mut self) {
-        self.trial = None;
+        *self = Self::of(self.authored.clone());
     }
 
     pub(super) fn keep_trial(&mut self) {

@@ -5,8 +5,8 @@ use netsplit_analysis::experiment::seeds::RunResults;
 use netsplit_analysis::experiment::sweep::Threshold;
 use netsplit_base::summary::Metric;
 
-use crate::workers::pool::Task;
-use crate::workers::sampler::{DesignVariant, RunId, SamplerRequest, SamplerResponse};
+use crate::workers::pool::{Jobs, Task};
+use crate::workers::sampler::{DesignVariant, RunId, Sampler, SamplerRequest, SamplerResponse};
 
 /// The results of several designs on consecutive seeds, starting at 1.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -135,7 +135,7 @@ impl Samples {
     }
 }
 
-impl Task for Samples {
+impl Jobs<Sampler> for Samples {
     fn setup_request(&self) -> SamplerRequest {
         SamplerRequest::Plan(self.designs.clone())
     }
@@ -162,7 +162,9 @@ impl Task for Samples {
     fn fail(&mut self, reason: &str) {
         self.worker_error = Some(reason.to_owned());
     }
+}
 
+impl Task for Samples {
     fn cancel(&mut self) {
         self.cancelled |= !self.is_over();
     }
@@ -201,7 +203,6 @@ impl Task for Samples {
 mod tests {
     use super::*;
     use crate::workers::sampler::Sample;
-    use crate::workers::sampler::Sampler;
 
     fn variant() -> DesignVariant {
         DesignVariant {

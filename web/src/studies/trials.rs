@@ -6,9 +6,9 @@ use std::mem::take;
 use netsplit_analysis::experiment::TrialId;
 
 use crate::workers::experiment::{ExperimentSpec, Report, TRIAL_BACKLOG};
-use crate::workers::pool::Task;
+use crate::workers::pool::{Jobs, Task};
 use crate::workers::protocol::Packed;
-use crate::workers::sampler::{SamplerRequest, SamplerResponse};
+use crate::workers::sampler::{Sampler, SamplerRequest, SamplerResponse};
 
 /// Chooses an experiment's trials and collects their results.
 #[derive(Debug, Default)]
@@ -63,7 +63,7 @@ impl Trials {
     }
 }
 
-impl Task for Trials {
+impl Jobs<Sampler> for Trials {
     fn setup_request(&self) -> SamplerRequest {
         SamplerRequest::Plan(Vec::new())
     }
@@ -88,7 +88,9 @@ impl Task for Trials {
     fn fail(&mut self, reason: &str) {
         self.worker_error = Some(reason.to_owned());
     }
+}
 
+impl Task for Trials {
     fn cancel(&mut self) {
         self.cancelled |= !self.is_over();
     }
@@ -132,7 +134,6 @@ mod tests {
     use crate::workers::experiment::ExperimentKind;
     use crate::workers::optimization::Over;
     use crate::workers::optimization::Request;
-    use crate::workers::sampler::Sampler;
 
     const SCENARIO: &str = r#"{ "v": 1, "duration": "5s",
         "nodes": { "users": { "kind": "client" }, "db": { "kind": "store" } },

@@ -1,10 +1,11 @@
 //! Web Workers: one client, one protocol, and the services that use them.
 
 pub(crate) mod client;
-pub mod pool;
+pub(crate) mod pool;
 pub mod program;
 pub mod reader;
 pub mod session;
+pub mod surveyor;
 pub mod tools;
 
 pub use netsplit_worker::protocol;

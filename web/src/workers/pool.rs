@@ -1,4 +1,4 @@
-//! A pool of samplers: workers that run a study's simulations in parallel, one job at a time each.
+//! A pool of workers that run simulations in parallel, one job at a time each: those of a study, or the cells of the weak points.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -30,16 +30,20 @@ impl Service for Sampler {
 
 const MAX_WORKERS: f64 = 4.0;
 
-/// A task whose jobs are distributed over the pool's samplers.
-pub trait Task {
-    /// The first request to each sampler.
-    fn setup_request(&self) -> SamplerRequest;
-    /// Returns the next request for an idle sampler. `None` is not final: a later response may make more work available.
-    fn next(&mut self, is_first: bool) -> Option<SamplerRequest>;
+/// Work that is distributed over the workers of a pool.
+pub(crate) trait Jobs<S: Service> {
+    /// The first request to each worker.
+    fn setup_request(&self) -> S::Request;
+    /// Returns the next request for an idle worker. `None` is not final: a later response may make more work available.
+    fn next(&mut self, is_first: bool) -> Option<S::Request>;
     /// Records a response.
-    fn take(&mut self, done: SamplerResponse);
-    /// Stops the task after a worker failure.
+    fn take(&mut self, done: S::Response);
+    /// Stops the work after a worker failure.
     fn fail(&mut self, why: &str);
+}
+
+/// The jobs of a study.
+pub(crate) trait Task: Jobs<Sampler> {
     /// Cancels the task.
     fn cancel(&mut self);
     /// True if the task has finished, failed or been cancelled.
@@ -50,20 +54,20 @@ pub trait Task {
     fn runs(&self) -> (usize, usize);
 }
 
-/// Samplers that share a task. Dropping the pool cancels them.
-pub struct Pool(Rc<RefCell<Workers>>);
+/// Workers that share a task. Dropping the pool cancels them.
+pub(crate) struct Pool<S: Service = Sampler>(Rc<RefCell<Workers<S>>>);
 
-struct Workers {
-    clients: Vec<Client<Sampler>>,
+struct Workers<S: Service> {
+    clients: Vec<Client<S>>,
     /// Indices of the clients without a job.
     idle: Vec<usize>,
-    task: Rc<RefCell<dyn Task>>,
+    task: Rc<RefCell<dyn Jobs<S>>>,
     on_change: Callback<()>,
 }
 
-impl Pool {
+impl<S: Service> Pool<S> {
     /// Starts a task, and calls `on_change` after each of its results.
-    pub fn start(task: Rc<RefCell<dyn Task>>, on_change: Callback<()>) -> Self {
+    pub(crate) fn start(task: Rc<RefCell<dyn Jobs<S>>>, on_change: Callback<()>) -> Self {
         let pool = Self(Rc::new(RefCell::new(Workers {
             clients: Vec::new(),
             idle: Vec::new(),
@@ -75,7 +79,7 @@ impl Pool {
     }
 
     /// True while the tools binary is being downloaded and compiled.
-    pub fn is_loading(&self) -> bool {
+    pub(crate) fn is_loading(&self) -> bool {
         let workers = self.0.borrow();
         workers.clients.first().is_some_and(|client| !client.is_ready())
     }
@@ -92,7 +96,7 @@ impl Pool {
         workers.clients.push(client);
     }
 
-    fn receive(&self, index: usize, event: Event<SamplerResponse>) {
+    fn receive(&self, index: usize, event: Event<S::Response>) {
         // Start the other workers once the first worker is ready, so that the binary is downloaded only once. Leave one CPU core for the page.
         if index == 0 && matches!(event, Event::Ready) {
             let processors = browser::window().navigator().hardware_concurrency();
@@ -105,8 +109,8 @@ impl Pool {
     }
 }
 
-impl Workers {
-    fn update(&mut self, index: usize, event: Event<SamplerResponse>) {
+impl<S: Service> Workers<S> {
+    fn update(&mut self, index: usize, event: Event<S::Response>) {
         let mut task = self.task.borrow_mut();
         match event {
             Event::Ready => {}

@@ -15,12 +15,14 @@ use super::Source;
 const MAX_ITEMS: usize = 100;
 
 /// The link parameters that `screen` takes. Authors rarely write them, so they share one line.
-pub(super) const SCREEN_PARAMETERS: [&str; 14] = [
+pub(super) const SCREEN_PARAMETERS: [&str; 16] = [
     "intro",
     "in-step",
     "answer",
     "changed-from",
     "tile",
+    "cell",
+    "changes",
     "example",
     "follow",
     "acted",

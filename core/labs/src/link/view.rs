@@ -3,6 +3,7 @@
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Span;
 use netsplit_replay::figures::example::Example;
+use netsplit_replay::figures::weak_points::WeakPointFigure;
 use netsplit_scenario::editing::apply;
 use netsplit_scenario::planner::deployments::hosting;
 use netsplit_scenario::scenario::Tab;
@@ -25,7 +26,7 @@ pub const LONGEST_NAME: usize = 40;
 const LONGEST_FIX: usize = 400;
 
 /// The view settings that were added after the first release. A scenario's controls may have the same names.
-pub const UNRESERVED_VIEW_NAMES: [&str; 21] = [
+pub const UNRESERVED_VIEW_NAMES: [&str; 23] = [
     "stretch",
     "proof",
     "chart",
@@ -41,6 +42,8 @@ pub const UNRESERVED_VIEW_NAMES: [&str; 21] = [
     "check",
     "fix",
     "tile",
+    "cell",
+    "changes",
     INTRO,
     IN_STEP,
     ANSWER,
@@ -163,6 +166,7 @@ impl Link {
                 .then(|| format!("a statement of at most {LONGEST_FIX} characters")),
             "controls" => self.validate_controls(value),
             "select" => self.validate_selection(value),
+            "figure" if WeakPointFigure::named(value).is_some() => None,
             "figure" => figure_list_if_unknown(
                 value,
                 &netsplit_scenario::runner::plan(&self.document).ok()?,

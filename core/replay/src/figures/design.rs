@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::Figure;
 use super::architecture::blueprint::{DesignPart, LabelChange, label_text};
 use super::drawing::{Card, Drawing, Label, Style, Wire};
+use super::weak_points::MapCell;
 
 /// A node with more replicas than this has a chip for each, and a row only for the exceptions.
 pub(crate) const MAX_REPLICA_ROWS: usize = 5;
@@ -96,6 +97,9 @@ pub struct NodeDesign {
     pub is_changed: bool,
     /// True if its role states that difference.
     pub has_new_role: bool,
+    /// Set in the map of weak points. A client has no cells.
+    #[serde(skip)]
+    pub cells: Option<Vec<MapCell>>,
 }
 
 impl NodeDesign {

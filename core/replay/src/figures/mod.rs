@@ -34,6 +34,7 @@ mod timeline;
 pub mod traffic;
 pub mod transaction;
 mod transmissions;
+pub mod weak_points;
 
 use std::fmt;
 use std::sync::{Mutex, OnceLock, PoisonError};

@@ -16,8 +16,7 @@ const SLIDER_RANGE_FACTOR: f64 = 10.0;
 /// # Errors
 /// If the document is invalid, or refuses a setting.
 pub(crate) fn apply_fix(document: &Document, set: &[String]) -> Result<Document, Issues> {
-    let pairs = set.iter().filter_map(|setting| setting.split_once('='));
-    let settings: Vec<_> = pairs.map(|(path, text)| (path.to_owned(), text.to_owned())).collect();
+    let settings = crate::weak_points::assignments(set);
     let fixed = EditCommand::Change(settings.clone()).apply_to(document)?;
     let design = DraftDesign::of(&fixed)?;
     let with_control = settings.iter().find_map(|(path, _)| {

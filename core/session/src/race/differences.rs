@@ -224,7 +224,22 @@ fn descend(path: &str, values: &[&Value], paths: &mut Vec<String>) -> Vec<String
     }
 }
 
+/// The difference between designs whose lists of faults have different lengths.
+fn incident_difference(written: &[Value]) -> Difference {
+    let count = |json: &Value| json["faults"].as_array().map_or(0, Vec::len);
+    let fewest = written.iter().map(count).min().unwrap_or(0);
+    let value = |json| if count(json) > fewest { ON } else { OFF }.to_owned();
+    Difference {
+        name: "faults".to_owned(),
+        label: if fewest == 0 { "Incident" } else { "Further incident" }.to_owned(),
+        values: written.iter().map(value).collect(),
+    }
+}
+
 fn parameter_difference(path: &str, written: &[Value]) -> Difference {
+    if path == "faults" {
+        return incident_difference(written);
+    }
     let name = standard_path(path);
     let mut keys: Vec<_> = name.trim_end_matches(".enabled").split('.').collect();
     let has_owner = matches!(keys[0], "nodes" | "calls" | "workload" | "requests");

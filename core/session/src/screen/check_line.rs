@@ -17,6 +17,8 @@ pub struct Topics {
     explained: Option<Vec<String>>,
     /// True in a lab's step, whose line leaves out all other checks.
     is_step: bool,
+    /// True for an own design, whose line names an inconclusive check only if that is an SLO.
+    is_own: bool,
 }
 
 impl Topics {
@@ -41,6 +43,7 @@ impl Topics {
             of_answer,
             explained: is_taught.then_some(ids),
             is_step: is_taught && step.is_some(),
+            is_own: lesson.shows_scorecard(),
         }
     }
 
@@ -51,14 +54,23 @@ impl Topics {
         (!self.is_step || !selected.is_empty()).then_some(selected)
     }
 
-    /// The line for selected checks that have all passed. In a step, others may have failed.
+    /// The line for selected checks that have no [worst](Check::worst). In a step, others may have failed.
     pub fn pass_line(&self, checks: &[&Check<'_>]) -> String {
         let names: Vec<_> = checks.iter().map(|check| check.name.as_str()).collect();
         if self.is_step {
             format!("{}: passed", names.join(", "))
-        } else {
+        } else if checks.iter().all(|check| check.has_passed()) {
             Check::ALL_PASSED.to_owned()
+        } else if checks.iter().any(|check| check.is_slo) {
+            "All SLOs passed".to_owned()
+        } else {
+            "No check failed".to_owned()
         }
+    }
+
+    /// True for an inconclusive check that the author has not asked for.
+    pub(crate) fn is_unasked(&self, check: &Check<'_>) -> bool {
+        self.is_own && !check.is_slo && check.holds == CheckOutcome::Undecided
     }
 
     fn may_name(&self, check: &Check<'_>) -> bool {

@@ -9,6 +9,7 @@
 //! | `cue` | finds the story's cue at an instant |
 //! | `scorecard`, `plot` | choose the tiles of an own design, and the chart |
 //! | `statement` | words the statement |
+//! | `weak_points` | decides when the weak points take the place of the run |
 //! | `beats` | ties it to the marks of the figure |
 //! | `heading` | chooses the heading |
 //! | `check_line` | sums up the checks |
@@ -24,6 +25,7 @@ pub mod scorecard;
 pub mod statement;
 pub mod target;
 pub(crate) mod task;
+pub mod weak_points;
 
 use netsplit_analysis::distinct::distinct;
 use netsplit_base::summary::{CheckOutcome, Metric, ObjectiveResult, Summary};
@@ -31,6 +33,7 @@ use netsplit_labs::subject::Subject;
 use netsplit_labs::view::View;
 use netsplit_replay::figures::beats::Beats;
 use netsplit_replay::figures::example::Example;
+use netsplit_replay::figures::weak_points::WeakPointFigure;
 use netsplit_replay::figures::{Figure, drawing};
 use netsplit_scenario::censoring::bound_prefix;
 use netsplit_scenario::scenario::DIAGRAM;
@@ -58,7 +61,10 @@ use target::Target;
 pub const NO_RESULT: &str =
     "These settings have no result. The dimmed results are from an earlier run.";
 
-const NO_INCIDENT: &str = "This run has no incident. Select a node or a call to break it.";
+const NO_INCIDENT: &str = "This run has no incident.";
+
+/// The stage has this hint below its figure, and the editor has not.
+const NO_INCIDENT_IN_EDITOR: &str = "This run has no incident. Select a node or a call to break it.";
 
 /// What the stage shows.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -85,6 +91,10 @@ pub struct Screen {
     pub topics: Topics,
     /// The id or family of the figure.
     pub figure: String,
+    /// The figure of the weak points that takes its place, and that of the timeline.
+    pub weak_points: Option<WeakPointFigure>,
+    /// True if the design opens on the map of its weak points, unless a view asks for its run.
+    pub is_untested: bool,
     /// Which of the figure's callouts are drawn.
     pub callout: Callout,
     /// True if the cursor is outside the loop.
@@ -139,6 +149,23 @@ fn is_own(design: &Design) -> bool {
 impl Screen {
     /// The screen for a view, the reader's place in the lesson, and the results so far.
     pub fn of(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> Self {
+        let of_run = Self::of_run(view, lesson, results);
+        let Some(figure) = weak_points::figure(view, lesson, results) else { return of_run };
+        let statement = weak_points::statement(view, results);
+        let is_current = results.progress != Progress::Aborted;
+        Self {
+            statement: statement.filter(|_| is_current).unwrap_or(of_run.statement),
+            figure: DIAGRAM.to_owned(),
+            weak_points: Some(figure),
+            beats: Beats::default(),
+            harm_example: None,
+            operation: None,
+            is_elsewhere: false,
+            ..of_run
+        }
+    }
+
+    fn of_run(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> Self {
         let subject = lesson.subject(view, results);
         let is_elsewhere = results.clip.is_some_and(|clip| !clip.includes(results.cursor));
         let is_about_answer = lesson.unfolded_answer(results).is_some()
@@ -199,6 +226,8 @@ impl Screen {
                 .and_then(|topic| topic.operation.clone()),
             scorecard,
             figure: if lesson.venue == Venue::Editor { DIAGRAM } else { figure }.to_owned(),
+            weak_points: None,
+            is_untested: results.summary.is_some_and(|run| weak_points::is_untested(lesson, run)),
             subject,
             beats,
             statement,
@@ -310,6 +339,9 @@ fn design_statement(
     match (&finding.impact, diagnosis.filter(|text| !text.is_empty())) {
         (Some(impact), _) => Some(Statement::Impact(Words::of(impact))),
         (None, Some(diagnosis)) => Some(Statement::Diagnosis(Words::of(diagnosis))),
+        (None, None) if lesson.venue == Venue::Editor => {
+            is_untested.then_some(Statement::Notice(NO_INCIDENT_IN_EDITOR))
+        }
         (None, None) => is_untested.then_some(Statement::Notice(NO_INCIDENT)),
     }
 }

@@ -3,6 +3,7 @@
 use netsplit_base::summary::Summary;
 use netsplit_replay::figures::Figure;
 
+use super::weak_points::WeakPointResults;
 use crate::finding::clip::Clip;
 use crate::finding::{Finding, FindingOptions};
 use crate::race::differences::Difference;
@@ -50,6 +51,8 @@ pub struct Results<'a> {
     pub figure: Option<&'a Figure>,
     /// The story's cue at that time.
     pub cue: Option<&'a (f64, String)>,
+    /// The weak points of the design.
+    pub weak_points: WeakPointResults<'a>,
 }
 
 /// The run before the last change.

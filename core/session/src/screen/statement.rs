@@ -67,6 +67,10 @@ pub enum Statement {
     Change(Vec<Words>, Option<bool>),
     /// What each side of a race wins, or what a fix achieves.
     Race(Vec<Words>),
+    /// What a failure would do to the design.
+    WeakPoint(Vec<Words>),
+    /// The same, while other cells of the weak points are still running.
+    Interim(Vec<Words>),
     /// The story's latest cue, with its time in seconds.
     Cue(f64, String),
     /// A remark where there is nothing to explain.
@@ -87,6 +91,8 @@ impl Statement {
             | Self::Impact(words)
             | Self::Cause(words)
             | Self::Change(words, _)
+            | Self::WeakPoint(words)
+            | Self::Interim(words)
             | Self::Race(words) => words.iter().map(Words::text).collect(),
             Self::Cue(at, text) => format!("{} {text}", Span::from_secs(*at)),
             Self::Notice(text) => (*text).to_owned(),

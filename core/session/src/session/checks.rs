@@ -88,6 +88,7 @@ impl Check<'_> {
         topics: &Topics,
         summary: &Summary,
     ) -> Option<(&'c Self, String)> {
+        checks.retain(|check| !topics.is_unasked(check));
         sort::by_key(&mut checks, |check| {
             let ids = [Some(check.subject()), Harm::metric_of_verdict(check.subject())];
             topics.of_answer.iter().all(|id| !ids.contains(&Some(id)))

@@ -31,6 +31,9 @@ use super::introduction::{Page, can_show_pages, is_respelling, page_document, pa
 use super::steps::{self, StepScene, TrySetting};
 use crate::message_fault::opening::retimed_link;
 
+/// The first engine version whose links may open on the map of weak points.
+const WEAK_POINTS_ENGINE: u32 = 10;
+
 /// A scenario's JSON text with the derived data that the UI displays. The UI thread stores it, so a Web Worker crash loses no edits.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Design {
@@ -346,6 +349,9 @@ pub struct OpenedLink {
     pub problems: Vec<String>,
     /// The URL without its invalid parameters.
     pub address: String,
+    /// True if the URL is older than the map of weak points.
+    #[serde(default)]
+    pub predates_weak_points: bool,
 }
 
 impl OpenedLink {
@@ -393,6 +399,7 @@ impl OpenedLink {
             window: link.window(),
             problems: problems.chain(link.notices()).collect(),
             address: link.address(),
+            predates_weak_points: link.older_engine().is_some_and(|it| it < WEAK_POINTS_ENGINE),
         })
     }
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_analysis::experiment::store::RunStore;
+use netsplit_analysis::weak_points::Incident;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Plan;
@@ -22,6 +23,7 @@ use super::introduction::{implied_page, is_respelling};
 use super::{Design, Documents, OpenedLink, Source, settings};
 use crate::editor::{self, Edit};
 use crate::message_fault;
+use crate::weak_points::incident_scenario;
 
 /// An edit command: a change to the scenario that the user requested.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -46,6 +48,8 @@ pub enum EditCommand {
     Remove(u32),
     /// Makes the change from one scenario to another, given as JSON.
     Carry([String; 2]),
+    /// Makes these changes, given as `PATH=VALUE`, and replaces the scenario's incidents with that of a cell of its weak points.
+    Incident(Vec<String>, Box<Incident>),
 }
 
 /// The result of an [`EditCommand`].
@@ -109,6 +113,9 @@ impl EditRequest {
                 (step_document(&*current()?, &*documents.parse(&self.original)?, *index)?, None)
             }
             EditCommand::Carry(change) => (carried(change, &*current()?)?, None),
+            EditCommand::Incident(changes, incident) => {
+                (incident_scenario(&*current()?, changes, incident)?, None)
+            }
             EditCommand::Write(text) => {
                 let document = Document::parse(text)?;
                 let plan = runner::plan(&document)?;
@@ -195,7 +202,7 @@ impl EditCommand {
             }
             Self::Intervene(fault, at) => inject_fault(document, fault, *at),
             Self::Remove(index) => remove_fault(document, *index),
-            Self::Open(_) | Self::Edit(_) | Self::Write(_) | Self::Try(_) | Self::Carry(_) => {
+            Self::Open(_) | Self::Edit(_) | Self::Write(_) | Self::Try(_) | Self::Carry(_) | Self::Incident(..) => {
                 Ok(())
             }
         })

@@ -1,7 +1,7 @@
 //! The calls of a design. Policies stand above a level wire and right of an upright one, and conditions on the other side.
 
 use netsplit_replay::figures::architecture::blueprint::label_text;
-use netsplit_replay::figures::drawing::{Drawing, Label, Style, Wire};
+use netsplit_replay::figures::drawing::{Drawing, Emphasis, Label, Style, Wire};
 use netsplit_scenario::scenario::phrase::Phrase;
 
 use super::notes::Notes;
@@ -37,7 +37,8 @@ pub(super) fn draw_wires(
     for (wire, tracks) in drawing.wires.iter().zip(tracks) {
         let [from, to] = wire.ends.map(|card| &drawing.cards[card as usize]);
         for track in tracks {
-            let width = if wire.design.is_compact { COMPACT_WIRE_WIDTH } else { WIRE_WIDTH };
+            let is_thin = wire.design.is_compact && wire.emphasis != Emphasis::OnPath;
+            let width = if is_thin { COMPACT_WIRE_WIDTH } else { WIRE_WIDTH };
             strokes.add(wire, &track.curve, (canvas.em, width), true);
             canvas.targets.add_connection(
                 (&from.id, &from.name.text),

@@ -7,6 +7,7 @@ use super::notes::Notes;
 use super::rows::{draw_step_number, row_paint, strike_out};
 use crate::diagram::EXTERNAL;
 use crate::figure::canvas::{Canvas, Paint, Path};
+use crate::figure::cells;
 use crate::figure::targets::add_tooltip;
 use crate::figure::text::{Font, color_class};
 use crate::geometry::{Point, Rect};
@@ -85,6 +86,9 @@ impl<'a> CardPainter<'a> {
         self.draw_header(canvas);
         self.draw_load(canvas);
         self.draw_steps(canvas);
+        for (cell, rect) in self.content.cells().iter().zip(&self.plan.cells) {
+            cells::draw(canvas, cell, &card.name.text, self.placed(*rect));
+        }
         self.draw_links(canvas, notes);
         self.draw_replicas(canvas);
         for StatusRow { style, lines, rect } in statuses {
@@ -141,7 +145,7 @@ impl<'a> CardPainter<'a> {
             Rect { x: title.x + BADGE_WIDTH * em, width: title.width - BADGE_WIDTH * em, ..title };
         let has_failed = card.is_down && card.status.style != Style::Idle;
         let first_line = canvas.texts.len();
-        let class = match card.design.is_compact {
+        let class = match self.content.is_muted() {
             _ if has_failed => color_class(Style::Bad),
             true => color_class(Style::Plain),
             false => "p-live",

@@ -2,8 +2,10 @@
 
 use netsplit_replay::figures::design::{NodeDesign, Replica, StepRow};
 use netsplit_replay::figures::drawing::Card;
+use netsplit_replay::figures::weak_points::MapCell;
 use netsplit_scenario::scenario::phrase::{Phrase, Wording};
 
+use super::cells;
 use super::density::{Density, TextBlock};
 use super::load::LoadPlan;
 use crate::figure::text::Font;
@@ -25,6 +27,10 @@ const TYPICAL_STATUS: &str = "crashed";
 /// The width of the labels of a link between replicas, and the height of their two lines, in ems.
 const LINK_LABEL: Point = Point::new(5.6, 2.6);
 
+/// The width in ems and the lines that a client keeps in the map of weak points, to say what it suffers.
+const HARM_WIDTH: f64 = 9.5;
+const HARM_LINES: f64 = 3.0;
+
 /// The parts of a card, relative to its top left corner.
 #[derive(Clone, Default)]
 pub(crate) struct CardPlan {
@@ -37,6 +43,7 @@ pub(crate) struct CardPlan {
     pub spare_height: f64,
     pub load: Option<LoadPlan>,
     pub steps: Vec<Rect>,
+    pub cells: Vec<Rect>,
     pub replicas: Vec<Rect>,
     /// The corners of each link between replicas, and the box of its labels.
     pub links: Vec<(Vec<Point>, Rect)>,
@@ -50,7 +57,7 @@ impl CardPlan {
         if self.title == self.role
             && self.aside.is_none()
             && self.load.is_none()
-            && self.steps.len() + self.replicas.len() == 0
+            && self.steps.len() + self.cells.len() + self.replicas.len() == 0
         {
             self.title.height += extra;
             self.role = self.title;
@@ -110,7 +117,20 @@ impl<'a> CardContent<'a> {
     }
 
     pub(crate) fn name_font(&self) -> Font {
-        if self.design.is_compact { self.density.font() } else { self.density.name_font() }
+        if self.is_muted() { self.density.font() } else { self.density.name_font() }
+    }
+
+    /// True for a card that is beside the story. In the map of weak points, none is.
+    pub(crate) fn is_muted(&self) -> bool {
+        self.design.is_compact && self.design.cells.is_none()
+    }
+
+    pub(crate) fn cells(&self) -> &'a [MapCell] {
+        self.design.cells.as_deref().unwrap_or_default()
+    }
+
+    fn may_state_harm(&self) -> bool {
+        self.design.is_compact && self.design.cells.as_ref().is_some_and(Vec::is_empty)
     }
 
     pub(crate) fn name_lines(&self, title_width: f64) -> Vec<String> {
@@ -206,6 +226,7 @@ impl<'a> CardContent<'a> {
             self.title_width(limit),
             TextBlock::wrap(&self.role, density.is_short(), density.font(), limit).size.x,
             chip * chips - density.row_gap(),
+            cells::natural_width(self.cells(), density),
             self.design.load.as_ref().map_or(0.0, |load| LoadPlan::natural_width(load, density)),
             density.font().width(if density < Density::Compact {
                 TYPICAL_FAULT
@@ -232,7 +253,9 @@ impl<'a> CardContent<'a> {
     fn compact_width(&self, limit: f64) -> f64 {
         let density = self.density;
         let fault = density.font().width(TYPICAL_FAULT) + 2.0 * density.padding();
-        let title = self.title_width(limit) + self.count_width();
+        let title = (self.title_width(limit) + self.count_width())
+            .max(cells::natural_width(self.cells(), density))
+            .max(HARM_WIDTH * density.em() * f64::from(self.may_state_harm()));
         (title.max(fault * f64::from(self.has_status_line())) + 2.0 * density.padding()).ceil()
     }
 
@@ -249,8 +272,18 @@ impl<'a> CardContent<'a> {
             height: line + 2.0,
             ..role
         });
-        let size = Point::new(width, aside.unwrap_or(role).bottom() + margin);
-        CardPlan { size, title: role, role, aside, ..CardPlan::default() }
+        let above = aside.unwrap_or(role);
+        let cells = cells::place(self.cells(), self.density, above);
+        let bottom = cells.last().map_or(above.bottom() + margin, |last| last.bottom() + padding);
+        CardPlan {
+            size: Point::new(width, bottom),
+            title: role,
+            role,
+            aside,
+            spare_height: (HARM_LINES * line + 2.0 * padding) * f64::from(self.may_state_harm()),
+            cells,
+            ..CardPlan::default()
+        }
     }
 
     /// The lines of the name within the card's title.
@@ -280,6 +313,7 @@ impl<'a> CardContent<'a> {
             && lines < 2.0
             && self.design.replicas.is_empty()
             && self.design.load.is_none()
+            && self.cells().is_empty()
         {
             // The name alone is as tall as the two lines of its neighbours.
             title.height += density.font().line_height() + 1.0;
@@ -299,14 +333,16 @@ impl<'a> CardContent<'a> {
             Rect::new(padding, bottom - height, inner, height)
         });
         let steps = steps.collect();
+        let cells = cells::place(self.cells(), density, Rect::new(padding, bottom, inner, 0.0));
         CardPlan {
-            size: Point::new(width, bottom + padding),
+            size: Point::new(width, cells.last().map_or(bottom, Rect::bottom) + padding),
             title,
             role,
             aside: is_flat.then_some(aside),
             spare_height: density.spare_height() * f64::from(!is_flat),
             load,
             steps,
+            cells,
             ..CardPlan::default()
         }
     }

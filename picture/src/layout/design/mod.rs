@@ -4,6 +4,7 @@
 //! density: the steps by which text gives way
 //! card:    the inside of a card
 //! load:    its meter
+//! cells:   its weak points
 //! inlets:  where calls arrive at their cards
 //! layers:  the cards on the grid, across or down
 //! lanes:   the places at which wires change their levels
@@ -13,6 +14,7 @@
 //! ```
 
 mod card;
+pub(crate) mod cells;
 mod choice;
 mod density;
 mod inlets;

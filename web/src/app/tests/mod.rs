@@ -17,6 +17,7 @@ mod steps;
 mod studies;
 mod time_range;
 mod trials;
+mod weak_points;
 mod worker;
 
 use std::rc::Rc;

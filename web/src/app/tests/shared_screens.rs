@@ -6,6 +6,7 @@ use netsplit_formats::block::{Block, Resolved, variant_json};
 use netsplit_picture::poster::Poster;
 use netsplit_picture::stage::Stage;
 use netsplit_picture::stage::panel::run_link;
+use netsplit_replay::figures::weak_points::WeakPointFigure;
 use netsplit_scenario::scenario::built_in::as_lab;
 use netsplit_session::screen::Screen;
 use netsplit_session::screen::lesson::Venue;
@@ -143,6 +144,7 @@ fn author_action(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Actio
 struct Shown {
     statement: String,
     figure: String,
+    weak_points: Option<&'static str>,
     selected_tile: Option<String>,
 }
 
@@ -151,6 +153,7 @@ impl Shown {
         Self {
             statement: screen.statement.text(),
             figure: screen.figure.clone(),
+            weak_points: screen.weak_points.map(WeakPointFigure::id),
             selected_tile: screen.scorecard.as_ref().and_then(|card| card.selected.clone()),
         }
     }
@@ -199,7 +202,7 @@ fn open_block(block: &Resolved, lab: &Document) -> Rc<State> {
 }
 
 /// Describes each shared form that differs from the sender's screen.
-fn differences(sender: &Rc<State>, lab: &Document) -> Vec<String> {
+pub(super) fn differences(sender: &Rc<State>, lab: &Document) -> Vec<String> {
     let sender = with_encoded_link(sender);
     let (address, page) = (sender.linked_view().address(), Running::of(&sender));
     let text = crate::workers::block_text(&sender.link_request(), &sender.embedded_view());

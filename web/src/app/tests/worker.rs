@@ -9,9 +9,11 @@ use netsplit_scenario::runner;
 use netsplit_scenario::runner::Run;
 use netsplit_session::finding::Finder;
 use netsplit_session::screen::statement::Statement;
+use netsplit_session::weak_points::{SurveyRequest, Surveyor};
 
 use super::*;
 use crate::store::race::VariantResult;
+use crate::store::weak_points::WeakPointAction;
 use crate::store::{Baseline, Environment};
 use crate::ui::shared::Shared;
 
@@ -60,10 +62,23 @@ pub(super) fn settle(mut state: Rc<State>) -> Rc<State> {
                 let found = finding(&state, key);
                 state.after(found)
             }
-            (None, None) => return with_figure(state),
+            (None, None) => return with_figure(with_weak_points(state)),
         };
     }
     panic!("the page keeps asking: {}", address_bar_link(&state));
+}
+
+/// Runs the jobs of the weak points that are on screen.
+fn with_weak_points(mut state: Rc<State>) -> Rc<State> {
+    while let Some(key) = state.wanted_survey() {
+        let mut surveyor = Surveyor::default();
+        surveyor.execute(SurveyRequest::Open(key.clone()));
+        while let Some(job) = state.next_survey_job(&key, &[]) {
+            let result = surveyor.execute(state.weak_points.table(&key).unwrap().request(job));
+            state = state.after(Action::WeakPoints(WeakPointAction::Tested(key.clone(), result.unwrap())));
+        }
+    }
+    state
 }
 
 fn own_run(state: &State) -> Option<Action> {

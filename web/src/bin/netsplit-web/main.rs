@@ -32,6 +32,12 @@ pub fn start_reader() {
     netsplit_web::workers::reader::start_reader();
 }
 
+/// See [`netsplit_web::workers::surveyor`].
+#[wasm_bindgen(js_name = startSurveyor, skip_typescript)]
+pub fn start_surveyor() {
+    netsplit_web::workers::surveyor::start_surveyor();
+}
+
 /// See [`netsplit_web::workers::tools`].
 #[wasm_bindgen(skip_typescript)]
 pub struct ToolsWorker(ToolsClient);

@@ -52,7 +52,7 @@ pub enum RaceCommand {
     PreviousRun,
     /// Shows two scenarios, given as JSON, and leaves the author's design as it is.
     Experiment([String; 2]),
-    /// Edits the author's design by the change from one scenario to another, given as JSON, and compares it with its earlier self.
+    /// Edits the author's design by the change from one scenario to another, given as JSON.
     Apply([String; 2]),
     /// Shows the design beside its fix.
     Fix(FoundFix),
@@ -80,8 +80,6 @@ enum Purpose {
     /// A comparison, which keeps offering these choices of the lab.
     Compare(Vec<Choice>),
     Experiment,
-    /// A comparison with an edit.
-    Apply,
     ShowFix(FoundFix),
     ApplyFix,
 }
@@ -127,7 +125,8 @@ impl Race {
                 );
             }
             RaceCommand::Apply(change) => {
-                return self.open_from(authored, Split::Carried(change), Purpose::Apply, settings);
+                let split = Split::Carried(change);
+                return self.open_from(authored, split, Purpose::ApplyFix, settings);
             }
             RaceCommand::Fix(fix) => {
                 let split = Split::Fix(fix.for_design(&run.0));
@@ -236,18 +235,13 @@ impl Race {
                 // A lab's choice is only an offer, so the reader's design stays the page's.
                 let edited = SideId(u8::from(choices.is_empty()));
                 let setup = RaceSetup { choices, ..RaceSetup::of_pair(&runs, ["", ""], edited) };
-                start_comparison(&runs, setup, Intent::Trial)
+                start_comparison(&runs, setup)
             }
             Purpose::Experiment => {
                 let setup = RaceSetup::of_pair(&runs, ["", ""], SideId(1));
                 let setup = RaceSetup { home: Some(Home::OffStage), ..setup };
-                start_comparison(&runs, setup, Intent::Trial)
+                start_comparison(&runs, setup)
             }
-            Purpose::Apply => start_comparison(
-                &runs,
-                RaceSetup::of_pair(&runs, ["", ""], SideId(1)),
-                Intent::Edit,
-            ),
             Purpose::ShowFix(fix) => start_fix(&runs, fix, is_editing),
             Purpose::ApplyFix => {
                 // An applied fix is compared with the author's design, and not with a test of the trigger.
@@ -282,14 +276,15 @@ impl Race {
     }
 }
 
-fn start_comparison(runs: &[Seeded; 2], setup: RaceSetup, intent: Intent) -> Effects {
+fn start_comparison(runs: &[Seeded; 2], setup: RaceSetup) -> Effects {
     let mut effects = if *runs[0].0 == *runs[1].0 && !setup.is_experiment() {
         effects![LayoutMessage::Explore(Some(Section::Settings))]
     } else {
         effects![WorkspaceMessage::Leave]
     };
     let run = runs[usize::from(setup.edited == Some(SideId(1)))].clone();
-    effects.push(SettingsMessage::Race(Shared::new(setup), run, HistoryMode::Push, intent).into());
+    let setup = Shared::new(setup);
+    effects.push(SettingsMessage::Race(setup, run, HistoryMode::Push, Intent::Trial).into());
     effects
 }
 

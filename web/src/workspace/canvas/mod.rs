@@ -15,6 +15,7 @@ use netsplit_picture::layout::Sheet;
 use netsplit_picture::layout::design::MAX_FITTED_NODES;
 use netsplit_replay::figures::architecture::highlight::Highlight;
 use netsplit_replay::figures::drawing::Drawing;
+use netsplit_replay::figures::weak_points::WeakPointMap;
 use netsplit_scenario::scenario::{POSITIONS, read_json};
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
@@ -49,6 +50,8 @@ struct CanvasProps {
     can_fail_zones: bool,
     selection: Option<Selection>,
     docked: Option<SelectedPart>,
+    /// The weak points, if the cards show them.
+    cells: Option<WeakPointMap>,
     is_stale: bool,
     dispatch: Dispatch,
 }
@@ -61,7 +64,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     let positions = pending_positions(state).unwrap_or_else(|| state.design().positions().to_vec());
     html! {
         <Canvas key={state.runs.first_id()} {topology} design={state.design().clone()} {frame} {positions} can_fail_zones={state.settings.original().locks().is_none()}
-            selection={state.inspector.selection().cloned()} docked={SelectedPart::of(state)} is_stale={state.lacks_results()} dispatch={state.dispatcher()} />
+            selection={state.inspector.selection().cloned()} docked={SelectedPart::of(state)} cells={state.canvas_cells()} is_stale={state.lacks_results()} dispatch={state.dispatcher()} />
     }
 }
 
@@ -151,18 +154,17 @@ fn use_view(props: &CanvasProps, camera: Option<Camera>) -> Rc<CanvasView> {
         props.frame.clone(),
         props.selection.clone(),
         props.design.clone(),
+        props.cells.clone(),
     );
-    let drawn = use_memo(inputs, |(sheet, topology, frame, selection, _)| {
+    let drawn = use_memo(inputs, |(sheet, topology, frame, selection, _, cells)| {
         let selected =
             selection.as_ref().and_then(|selection| selection_highlight(selection, topology));
         let marks = Marks { selected, interactive: true, ..Marks::default() };
-        Shared::new(diagram.draw_highlighted(
-            sheet,
-            frame,
-            &marks,
-            Highlight::NONE,
-            &allow_compact_cards,
-        ))
+        let adjust = |drawing: &mut Drawing| {
+            allow_compact_cards(drawing);
+            cells.iter().for_each(|map| drawing.add_cells(map));
+        };
+        Shared::new(diagram.draw_highlighted(sheet, frame, &marks, Highlight::NONE, &adjust))
     });
     let bounds = bounds_of(&drawn);
     let whole = Camera::fit(bounds, room).panned(side_margin(size), 0.0);

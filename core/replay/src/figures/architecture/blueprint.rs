@@ -40,7 +40,7 @@ pub(super) struct LabelledPart {
 }
 
 /// A node or a call, by its name in the scenario.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum DesignPart {
     /// A node, such as `app`.
     Node(String),
@@ -49,7 +49,7 @@ pub enum DesignPart {
 }
 
 /// A part whose settings differ between two designs. Both lists are empty if its label does not show the difference.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct LabelChange {
     /// The node or call.
     pub part: DesignPart,

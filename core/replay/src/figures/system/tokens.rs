@@ -231,7 +231,7 @@ impl SystemSource {
         let is_drawn = drawing.focus.is_some();
         // A slowed-down request sets out early, possibly before the fault that harms it.
         if cursor.at < request.arrived {
-            return is_drawn.then(|| Style::Plain.label("A request sets out"));
+            return None;
         }
         // The clients' cards show no harm any more, so a harmed request is past, even while its slowed-down token travels.
         if style == Style::Bad && request.completed < self.recent_time_range(cursor).1 {

@@ -1,0 +1,134 @@
+//! The map of weak points: when it opens, and what its cells, its changes and its links do.
+
+use netsplit_replay::figures::weak_points::{CellState, MapCell, WeakPointFigure};
+use netsplit_session::screen::statement::Statement;
+use netsplit_session::weak_points::{Job, ProposedChange};
+
+use super::shared_screens::differences;
+use super::statements::{drag, own_design};
+use super::*;
+use crate::store::Ownership;
+use crate::store::weak_points::{Fixes, WeakPointAction};
+
+/// Reviews and orders share the threads of one service, and only reviews use the cache.
+fn calm_design() -> serde_json::Value {
+    json!({
+        "v": 1, "duration": "6s",
+        "requests": { "review": { "weight": 1 }, "order": { "weight": 1 } },
+        "nodes": {
+            "users": { "kind": "client" },
+            "api": { "kind": "service", "threads": 4, "handlers": { "review": [{ "call": "reviews" }], "order": [{ "work": "2ms" }] } },
+            "reviews": { "kind": "service", "label": "Reviews", "handlers": { "any": [{ "work": "1ms" }] } },
+        },
+        "workload": { "users": { "loop": "open", "to": "api", "rate": "20/s" } },
+        "slos": ["availability >= 90%"],
+    })
+}
+
+fn visit_calm(query: &str) -> Rc<State> {
+    visit(&format!("?{query}#s1={}", pack(&calm_design())))
+}
+
+fn act(state: &Rc<State>, action: WeakPointAction) -> Rc<State> {
+    settle(Rc::clone(state).after(Action::WeakPoints(action)))
+}
+
+fn cell(state: &State, id: &str) -> MapCell {
+    state.weak_point_map().unwrap().cells().find(|cell| cell.id == id).unwrap().clone()
+}
+
+fn with_timeout(state: &Rc<State>) -> Rc<State> {
+    let change = ProposedChange {
+        text: "Time out calls to Reviews.".to_owned(),
+        gain: String::new(),
+        cost: String::new(),
+        set: vec!["calls.api->reviews.timeout=30ms".to_owned()],
+    };
+    act(state, WeakPointAction::Fixes(Fixes::Found(vec![(change, true)])))
+}
+
+#[test]
+fn only_the_page_of_a_design_without_an_incident_opens_on_the_map() {
+    let opened = visit_calm("");
+    assert_eq!(opened.screen.weak_points, Some(WeakPointFigure::Map));
+    assert!(opened.screen.statement.text().starts_with("If Reviews hangs"));
+    let worst = cell(&opened, "reviews:hang");
+    assert!(worst.is_selected && worst.state == CellState::Spreading);
+    assert!(opened.shown_controls().iter().any(|control| control.name == "global.load"));
+    for query in ["embed=1", "e=9", "figure=system", "tab=log"] {
+        assert_eq!(visit_calm(query).screen.weak_points, None, "{query}");
+    }
+    let with_incident = visit(&own_design());
+    assert!(!with_incident.shows_weak_points());
+    assert!(act(&with_incident, WeakPointAction::Open(WeakPointFigure::Map)).shows_weak_points());
+}
+
+#[test]
+fn the_incident_of_a_cell_is_a_trial_until_it_is_kept() {
+    let linked = visit_calm("");
+    let saved = Rc::clone(&linked).after(Action::SetOwnership(Ownership::default()));
+    for opened in [linked, saved] {
+        let watched = act(&opened, WeakPointAction::Watch("api:crash".to_owned()));
+        assert!(!watched.shows_weak_points() && watched.misses_own_slo());
+        assert!(matches!(watched.screen.statement, Statement::Diagnosis(_)));
+        assert_eq!(**watched.settings.designs().authored(), **opened.design());
+        let back = settle(Rc::clone(&watched).after(Action::DiscardTrial));
+        assert!(**back.design() == **opened.design() && cell(&back, "api:crash").is_selected);
+        let kept = settle(watched.after(Action::KeepTrial));
+        assert!(kept.settings.designs().authored().faults == 1 && !kept.shows_weak_points());
+    }
+}
+
+#[test]
+fn after_a_change_the_old_cells_are_dimmed_and_the_worst_runs_first() {
+    let opened = visit_calm("");
+    let dragged = Rc::clone(&opened).after(set_control("global.latency", "5ms", true));
+    assert!(cell(&dragged, "reviews:hang").is_outdated && dragged.wanted_survey().is_none());
+    let mut table = (**dragged.weak_points.shown().unwrap()).clone();
+    let plan = opened.weak_points.shown().unwrap().design().unwrap().clone();
+    table.receive(netsplit_session::weak_points::JobResult::Plan(plan));
+    // The second failure of the second part.
+    assert_eq!(table.next_job(netsplit_session::weak_points::Scope::Cells, &[]), Some(Job::Cell(4)));
+    assert!(!cell(&drag(opened, "global.latency", "5ms"), "reviews:hang").is_outdated);
+}
+
+#[test]
+fn a_ticked_change_alters_the_cells_and_only_apply_alters_the_design() {
+    let opened = visit_calm("");
+    let ticked = with_timeout(&opened);
+    let fixed = cell(&ticked, "reviews:hang");
+    assert!(fixed.state == CellState::Failing && fixed.is_changed);
+    assert!(!cell(&ticked, "api:crash").is_changed && ticked.design() == opened.design());
+    let unticked = act(&ticked, WeakPointAction::Tick(0));
+    assert_eq!(cell(&unticked, "reviews:hang").state, CellState::Spreading);
+    let applied = act(&ticked, WeakPointAction::Apply);
+    assert!(applied.design().text().contains("30ms") && applied.weak_points.fixes().is_none());
+    assert!(applied.comparison_run().is_none() && applied.view.changes.is_empty());
+    assert_eq!(cell(&applied, "reviews:hang").state, CellState::Failing);
+    assert_eq!(**applied.after(Action::Undo).design(), **opened.design());
+}
+
+#[test]
+fn the_workspace_keeps_the_cells_and_returns_to_the_map() {
+    let editing = settle(visit_calm("").after(Action::Editor(true)));
+    let edited = settle(editing.after(set_control("calls.api->reviews.timeout", "30ms", false)));
+    assert!(edited.canvas_cells().unwrap().cells().all(|cell| cell.state < CellState::Spreading));
+    assert!(settle(edited.after(Action::Editor(false))).shows_weak_points());
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn every_shared_form_shows_the_figure_the_cell_and_the_changes() {
+    let opened = visit_calm("");
+    let table = act(&opened, WeakPointAction::Open(WeakPointFigure::Table));
+    let screens = [
+        act(&table, WeakPointAction::Select("api:crash".to_owned())),
+        with_timeout(&opened),
+        act(&opened, WeakPointAction::Watch("reviews:hang".to_owned())),
+        settle(Rc::clone(&opened).after(Action::Figure("system".to_owned()))),
+        opened,
+    ];
+    let lab = netsplit_labs::presets::first().document();
+    let problems: Vec<_> = screens.iter().flat_map(|screen| differences(screen, &lab)).collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}

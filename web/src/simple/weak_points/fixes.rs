@@ -1,0 +1,110 @@
+//! Find fixes: its buttons, and the list of changes, which takes the place of the sliders. The search runs in the tools binary.
+
+use js_sys::futures::spawn_local;
+use js_sys::{Function, Object};
+use netsplit_base::params::counted;
+use netsplit_session::weak_points::{ProposedChange, SurveyKey};
+use netsplit_worker::protocol::set;
+use wasm_bindgen::JsCast;
+use wasm_bindgen::prelude::Closure;
+use yew::prelude::*;
+
+use crate::browser::host;
+use crate::store::weak_points::{Fixes, WeakPointAction};
+use crate::store::{Action, Dispatch, StateHandle};
+use crate::workers::tools::ToolsClient;
+
+const NO_FIX: &str = "No change was found that clears a weak point without doing more harm.";
+
+/// The buttons that start the search, and that end it. A block and a downloaded file cannot load the tools.
+pub(in crate::simple) fn button(state: &StateHandle) -> Html {
+    let act = state.dispatcher().callback(Action::WeakPoints);
+    let is_open = state.weak_points.fixes().is_some() || !state.view.changes.is_empty();
+    let has_harm = state.weak_points.shown().is_some_and(|table| table.has_harm());
+    // One button does both, so that it keeps the focus.
+    let name = if is_open { "Discard" } else { "Find fixes" };
+    let toggle = act.reform(move |_: MouseEvent| {
+        if is_open { WeakPointAction::Discard } else { WeakPointAction::Fixes(Fixes::Searching) }
+    });
+    html! {
+        if is_open || has_harm && !state.lacks_results() && !host::is_present() {
+            <div class="c-fix-buttons">
+                <button type="button" class={classes!((!is_open).then_some("find-fix"))} onclick={toggle}>{ name }</button>
+                if !state.view.changes.is_empty() {
+                    <button type="button" class="primary" onclick={act.reform(|_| WeakPointAction::Apply)}>{ "Apply" }</button>
+                }
+            </div>
+        }
+    }
+}
+
+pub(in crate::simple) fn draw(state: &StateHandle) -> Option<Html> {
+    let dispatch = state.dispatcher();
+    let content = match state.weak_points.fixes().filter(|_| state.shows_weak_points())? {
+        Fixes::Searching => html! { <Search design={state.survey_key()} {dispatch} /> },
+        Fixes::Failed(problem) => html! { <p role="alert">{ problem }</p> },
+        Fixes::Found(changes) if changes.is_empty() => html! { <p role="status">{ NO_FIX }</p> },
+        Fixes::Found(changes) => html! {
+            <>
+                <p class="c-change-heads" aria-hidden="true"><span>{ "Change" }</span><span>{ "Gain" }</span><span>{ "Cost" }</span></p>
+                { for changes.iter().enumerate().map(|(index, (change, is_ticked))| row(index, change, *is_ticked, &dispatch)) }
+            </>
+        },
+    };
+    Some(html! { <section class="c-changes" aria-label="Proposed changes">{ content }</section> })
+}
+
+fn row(index: usize, change: &ProposedChange, checked: bool, dispatch: &Dispatch) -> Html {
+    let onchange = dispatch.callback(move |_| Action::WeakPoints(WeakPointAction::Tick(index)));
+    html! {
+        <label>
+            <input type="checkbox" {checked} {onchange} />
+            <span>{ &change.text }</span>
+            <span><small>{ "Gain: " }</small>{ &change.gain }</span>
+            <span><small>{ "Cost: " }</small>{ &change.cost }</span>
+        </label>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct SearchProps {
+    design: SurveyKey,
+    dispatch: Dispatch,
+}
+
+/// Runs the search and counts its runs. Unmounting cancels it.
+#[component]
+fn Search(props: &SearchProps) -> Html {
+    let run_count = use_state(|| 0_usize);
+    let (set_count, dispatch) = (run_count.setter(), props.dispatch.clone());
+    use_effect_with(props.design.clone(), move |design| {
+        let message = Object::new();
+        set(&message, "method", &"findChanges".into());
+        set(&message, "scenario", &(*design.scenario.json).into());
+        set(&message, "seed", &design.seed.into());
+        let mut count = 0;
+        let on_run = Closure::<dyn FnMut()>::new(move || {
+            count += 1;
+            set_count.set(count);
+        });
+        let client = ToolsClient::new("the search for fixes".to_owned());
+        let on_progress = on_run.as_ref().unchecked_ref::<Function>().clone();
+        let response = client.request(&message, Some(on_progress));
+        spawn_local(async move {
+            let text = |value: wasm_bindgen::JsValue| value.as_string().unwrap_or_default();
+            let changes = response.await.map_err(text).and_then(|json| {
+                serde_json::from_str::<Vec<_>>(&text(json)).map_err(|error| error.to_string())
+            });
+            let ticked = |changes: Vec<_>| changes.into_iter().map(|it| (it, true)).collect();
+            let fixes = changes.map(ticked).map_or_else(Fixes::Failed, Fixes::Found);
+            dispatch.dispatch(Action::WeakPoints(WeakPointAction::Fixes(fixes)));
+        });
+        move || {
+            client.cancel();
+            drop(on_run);
+        }
+    });
+    html! {
+        <p><progress aria-label="Search for fixes" />{ format!("Testing changes against every failure: {} so far.", counted(*run_count, "run")) }</p>
+    }
+}
