@@ -65,14 +65,11 @@ fn a_setting_that_outlasts_its_fault_is_retuned() {
 }
 
 #[test]
-fn a_removal_shows_the_cause_but_the_mean_rate_is_no_suspect() {
+fn a_rate_limit_is_the_cause_but_its_mean_rate_is_no_suspect() {
     let answer = answer(FAST, "limit: { by: token-bucket, rate: 2/s, burst: 2 }", "");
-    let cause = answer["cause"].as_str().unwrap_or_default();
-    assert!(
-        cause.contains(
-            "Without the rate limit on calls from app to dep, availability is 100 %. With it, "
-        ),
-        "{cause}"
+    assert_eq!(
+        answer["cause"],
+        "The load exceeds the rate limit for calls to dep, so requests fail."
     );
     assert_eq!(answer["fix"], Value::Null);
 }

@@ -111,9 +111,9 @@ fn a_standby_that_only_helps_is_no_fix_in_any_format() {
 }
 
 #[test]
-fn an_answer_says_why_nothing_helps() {
+fn an_answer_gives_no_untested_reason_why_nothing_helps() {
     let answer = answer(&design(&service("app", "", "{ work: 50ms }"), "slos: [p50 <= 10ms]"));
-    let why = "Nothing that was tried meets the SLO. The time goes into the work of app, which no policy shortens.";
+    let why = "Nothing that was tried meets the SLO.";
     assert_eq!([&answer["no_fix"], &answer["mitigation"]], [&json!(why), &Value::Null]);
 }
 
@@ -157,7 +157,8 @@ fn a_fix_changes_at_most_two_nodes() {
         let rest = format!("faults: [{}]\nslos: [availability >= 99%]", faults[..count].join(", "));
         answer(&design(&nodes.join(", "), &rest).replace("100%", "0%"))["fix"]["cost"].take()
     };
-    assert_eq!([crash(2), crash(3)], [json!("2 more instances."), Value::Null]);
+    assert!(crash(2).as_str().is_some_and(|cost| cost.starts_with("2 more instances.")));
+    assert_eq!(crash(3), Value::Null);
 }
 
 #[test]
@@ -222,7 +223,7 @@ fn lint_tries_the_usual_forms_of_a_remedy_before_it_advises_against_it() {
     ];
     let rest = "calls: { users->app: { timeout: 10s }, app->email: { timeout: 1s } }\n\
                 faults: [{ fault: slow, target: email, factor: 200, at: 2s, duration: 4s }]";
-    let text = design(&nodes.join(", "), rest).replace("100%", "0%");
+    let text = design(&nodes.join(", "), rest);
     let report = run_with_stdin(&["lint", "-", "--all", "--seeds", "3"], text.as_bytes()).stdout;
     let advice =
         report.split("\n\n").find(|advice| advice.contains("calls.app->email [no-breaker]"));
@@ -256,7 +257,7 @@ fn a_shorter_session_is_no_fix_if_it_duplicates_events() {
         answer(&design(&nodes.join(", "), rest).replace("12s", "20s").replace("30/s", "28/s"));
     assert_eq!(
         answer["no_fix"],
-        "Nothing that was tried meets the SLO without duplicating more work."
+        "Nothing that was tried meets the SLO safely. One change passes, but only by duplicating more work: lower the session timeout of the topic jobs to 2 s."
     );
 }
 

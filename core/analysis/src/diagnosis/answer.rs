@@ -167,24 +167,17 @@ impl Diagnosis {
         let reruns = Reruns::new(&simulator, budget, &failing);
         let profile = self.profile.take().map(Rc::new);
         reruns.add_profile(&failing, profile.clone());
-        let Findings { explanations, search } = diagnose(&goal, &failing, &reruns);
+        let findings = diagnose(&goal, &failing, &reruns);
         let mut cleared = ClearedFaults::default();
         let mut has_new_cause = false;
-        for (index, (answer, explanation)) in self.answers.iter_mut().zip(explanations).enumerate()
-        {
-            let causes = explanation.cause.as_ref().map_or(&[][..], |chain| &chain.causes);
-            let target = (index, &goal.targets[index].check);
-            answer.remedy = Remedy::of(&search, target, causes, document, &simulator);
-            answer.stopped_early |= explanation.triggers.is_none()
+        for (index, answer) in self.answers.iter_mut().enumerate().take(goal.targets.len()) {
+            let old_causes = answer.causes().to_vec();
+            answer.explain(&findings, index, document);
+            answer.stopped_early |= findings.explanations[index].triggers.is_none()
                 || answer.remedy.fix().is_none() && reruns.is_exhausted();
-            answer.triggers = explanation.triggers.unwrap_or_default();
-            cleared
-                .0
-                .push((goal.targets[index].check.id().to_owned(), answer.triggers.cleared.clone()));
-            has_new_cause |= answer.causes()
-                != explanation.cause.as_ref().map_or(&[][..], |chain| &chain.causes);
-            answer.cause_text = search.cause_text(index, explanation.cause.as_ref());
-            answer.cause = explanation.cause;
+            let id = goal.targets[index].check.id().to_owned();
+            cleared.0.push((id, answer.triggers.cleared.clone()));
+            has_new_cause |= answer.causes() != old_causes;
         }
         if has_new_cause {
             let facts = EvaluationContext::new(&run.plan, &run.recording);
@@ -204,6 +197,18 @@ impl Answer {
             cause,
             ..Self::default()
         }
+    }
+
+    /// Takes the trigger, the cause and the fix of the target at `index`.
+    pub(super) fn explain(&mut self, findings: &Findings<'_>, index: usize, document: &Document) {
+        let Findings { explanations, search, trials } = findings;
+        let explanation = &explanations[index];
+        let lone_node = explanation.cause.as_ref().and_then(|chain| chain.lone_node);
+        let remedy = |trials| Remedy::of(search, (trials, index), lone_node, document);
+        self.remedy = trials.as_ref().map(remedy).unwrap_or_default();
+        self.triggers = explanation.triggers.clone().unwrap_or_default();
+        self.cause_text = search.cause_text(index, explanation.cause.as_ref());
+        self.cause.clone_from(&explanation.cause);
     }
 
     fn causes(&self) -> &[Cause] {

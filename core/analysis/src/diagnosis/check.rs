@@ -1,5 +1,6 @@
 //! An objective or verdict under diagnosis, and how far a run is from passing it.
 
+use super::answer::Answer;
 use super::failure::Failure;
 use crate::guidance::simulator::{Sample, check_results};
 use netsplit_base::caveat::CaveatCode;
@@ -213,8 +214,7 @@ impl Check {
             problem: format!(
                 "\"{name}\" {verb} on {count} of {seeds} seeds. Seed {seed}: {message}"
             ),
-            trigger: None,
-            causes: Vec::new(),
+            answer: Answer { slo: Some(name.clone()), ..Answer::default() },
             cure: None,
             mitigation: None,
             no_cure: None,

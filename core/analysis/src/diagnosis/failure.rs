@@ -3,9 +3,8 @@
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_scenario::scenario::Document;
-use netsplit_scenario::sentence::Sentence;
 
-use super::Findings;
+use super::answer::Answer;
 use super::check::Check;
 use super::fix::Candidate;
 use super::goal::{Goal, Target};
@@ -28,10 +27,8 @@ pub struct Failure {
     pub holds: CheckOutcome,
     /// A message that says on how many seeds the check did not pass, and what was measured.
     pub problem: String,
-    /// The faults and load changes without which the check is clearly better, in sentences without the last full stop.
-    pub trigger: Option<String>,
-    /// The measured cause in one run in which the check did not pass, in the same form. Empty if the cause is unknown.
-    pub causes: Vec<String>,
+    /// The trigger, the cause and the fix, as `run` states them. It is empty if no search has run.
+    pub answer: Answer,
     /// A fix that makes the check pass on every seed; `None` if no such fix was found.
     #[doc(alias = "fix")]
     pub cure: Option<Assessment>,
@@ -42,30 +39,23 @@ pub struct Failure {
 }
 
 impl Failure {
+    /// The faults and load changes without which the check is clearly better, in sentences without the last full stop.
+    pub fn trigger(&self) -> Option<String> {
+        self.answer.triggers.text.clone().map(|text| text.without_stop().to_string())
+    }
+
+    /// The measured cause in the same form. Empty if it is unknown.
+    pub fn causes(&self) -> Vec<String> {
+        self.answer.cause_text.iter().map(|text| text.clone().without_stop().to_string()).collect()
+    }
+
     pub(crate) fn is_passed_by(&self, sample: &Sample) -> bool {
         let mut unmet_checks = Check::unmet_in(sample).into_iter();
         unmet_checks.all(|check| check.name != self.check)
     }
 
-    /// The failure of the SLO at `index`, which some run of `sample` misses.
-    pub(crate) fn of_slo(sample: &Sample, index: usize) -> Self {
-        Self::of(&Target::of(Check::of_slo(&sample.plan, index)), sample)
-    }
-
     fn of(target: &Target<'_>, sample: &Sample) -> Self {
         target.check.describe_failure(sample, target.failing_seed(sample))
-    }
-
-    fn explained(self, findings: &Findings, index: usize) -> Self {
-        let explanation = &findings.explanations[index];
-        let cause = findings.search.cause_text(index, explanation.cause.as_ref());
-        let without_full_stop = |text: &Sentence| text.clone().without_stop().to_string();
-        let trigger = explanation.triggers.as_ref().and_then(|triggers| triggers.text.as_ref());
-        Self {
-            trigger: trigger.map(without_full_stop),
-            causes: cause.iter().map(without_full_stop).collect(),
-            ..self
-        }
     }
 }
 
@@ -115,7 +105,8 @@ fn with_fixes(goal: &Goal<'_>, baseline: &Sample, reruns: &Reruns<'_>) -> Vec<Fa
     let findings = super::diagnose(goal, baseline, reruns);
     let search = &findings.search;
     let describe = |(index, target): (usize, &Target<'_>)| {
-        let mut failure = Failure::of(target, baseline).explained(&findings, index);
+        let mut failure = Failure::of(target, baseline);
+        failure.answer.explain(&findings, index, &baseline.document);
         let advice = |candidate: &Candidate| {
             candidate.advice(&baseline.document, failure.rule, &failure.path, &failure.problem)
         };

@@ -1,6 +1,6 @@
 //! Diagnoses the objectives and verdicts that did not pass: the trigger and the cause of each, and one tested fix for all.
 //!
-//! `run` and the page (`answer`), `lint` (`failure`) and `report` (`guidance::stress`) all call `diagnose`, and differ in goal and budget.
+//! `run` and the page (`answer`), `lint` (`failure`) and `report` (`weak_points`) all call `diagnose`, and differ in goal and budget.
 
 pub mod answer;
 pub(crate) mod cause;
@@ -41,14 +41,19 @@ struct Explanation {
 }
 
 /// The result of [`diagnose`].
-pub(crate) struct Findings {
+pub(crate) struct Findings<'a> {
     /// One for each target, unless the goal states the triggers.
     explanations: Vec<Explanation>,
     pub(crate) search: SearchResult,
+    trials: Option<Trials<'a>>,
 }
 
 /// Explains each target of `goal`, which some run of `failing` misses, and searches for one change that meets as many as possible.
-pub(crate) fn diagnose(goal: &Goal<'_>, failing: &Sample, reruns: &Reruns<'_>) -> Findings {
+pub(crate) fn diagnose<'a>(
+    goal: &'a Goal<'a>,
+    failing: &Sample,
+    reruns: &'a Reruns<'a>,
+) -> Findings<'a> {
     let failing = Sample { document: without_lesson(&failing.document), ..failing.clone() };
     let unexplained = goal.targets.iter().filter(|_| goal.triggers.is_none());
     let explanations: Vec<_> =
@@ -56,7 +61,7 @@ pub(crate) fn diagnose(goal: &Goal<'_>, failing: &Sample, reruns: &Reruns<'_>) -
     let found = explanations.iter().filter_map(|explanation| explanation.triggers.as_ref());
     let paths = found.flat_map(|triggers| &triggers.paths).chain(goal.triggers.iter().flatten());
     let trials = Trials::new(goal, &failing, &distinct(paths.cloned()), reruns);
-    Findings { search: trials.as_ref().map(search).unwrap_or_default(), explanations }
+    Findings { search: trials.as_ref().map(search).unwrap_or_default(), explanations, trials }
 }
 
 fn explain(target: &Target<'_>, failing: &Sample, reruns: &Reruns<'_>) -> Explanation {

@@ -56,6 +56,10 @@ impl Step {
         }
     }
 
+    pub(super) fn lowers_own_setting(&self) -> bool {
+        self.retuning().is_some_and(|retuning| retuning.lowers)
+    }
+
     pub(super) fn settings(&self) -> &[(String, Value)] {
         &self.change.settings
     }
@@ -94,13 +98,16 @@ impl Step {
         self.sets_key("idempotency") || self.sets_key("idempotent")
     }
 
-    /// The nodes that the step changes. The calls to a node count as part of it, and idempotency is free.
+    /// The nodes that the step changes. The calls to a node count as part of it. Idempotency is free, and so is dropping the policies of a call.
     fn nodes(&self) -> impl Iterator<Item = &str> {
         let is_free = self.deduplicates() || self.applies(Cure::IdempotencyKeys);
-        self.paths().filter(move |_| !is_free).filter_map(|path| {
+        self.settings().iter().filter(move |_| !is_free).filter_map(|(path, value)| {
             let mut keys = path.split('.');
             keys.next().filter(|section| *section != "faults")?;
-            keys.next()?.rsplit("->").next()
+            let mut ends = keys.next()?.split("->");
+            let drops_call = keys.next().is_none() && value.is_null();
+            if self.applies(Cure::Bulkheads) { ends.next() } else { ends.last() }
+                .filter(|_| !drops_call)
         })
     }
 }
@@ -149,34 +156,24 @@ impl Candidate {
         self.steps.iter().map(Step::class).max().unwrap_or(Class::Guarantee)
     }
 
+    pub(super) fn applies(&self, cure: Cure) -> bool {
+        self.steps.iter().any(|step| step.applies(cure))
+    }
+
+    /// True if a step adds replicas, threads or cores.
+    pub(super) fn adds_machines(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step.class(), Class::Redundancy | Class::Capacity))
+    }
+
+    /// True if a step adds an instance that takes over from a failed one.
+    pub(super) fn adds_spare(&self) -> bool {
+        self.applies(Cure::Redundancy) || self.applies(Cure::ReplicatedLog)
+    }
+
     pub(super) fn adds_retries(&self) -> bool {
         self.steps.iter().any(|step| match &step.remedy {
             Remedy::Cure(_) => step.sets_key("attempts"),
             Remedy::Retuning(retuning) => retuning.may_repeat,
-        })
-    }
-
-    /// True if a step may fail calls that would have succeeded.
-    pub(super) fn may_refuse(&self) -> bool {
-        use Cure::{
-            AttemptTimeout, Breaker, Bulkhead, CallerQuota, Fallback, FastFailover, OwnFallback,
-            Redundancy, SmallerBurst, StepTimeout,
-        };
-        self.steps.iter().any(|step| match &step.remedy {
-            Remedy::Cure(cure) => [
-                AttemptTimeout,
-                Breaker,
-                Bulkhead,
-                CallerQuota,
-                Fallback,
-                FastFailover,
-                OwnFallback,
-                Redundancy,
-                SmallerBurst,
-                StepTimeout,
-            ]
-            .contains(cure),
-            Remedy::Retuning(retuning) => retuning.may_refuse,
         })
     }
 
@@ -226,8 +223,8 @@ impl Candidate {
         with_settings(document, &self.settings(document)).ok()
     }
 
-    /// The changes as imperative sentences. Those that differ only in one name become one.
-    pub(super) fn description(&self) -> Sentence {
+    /// The changes as imperative clauses. Those that differ only in one name become one.
+    pub(super) fn clauses(&self) -> Vec<Sentence> {
         let mut groups: Vec<Vec<Vec<Piece>>> = Vec::new();
         for pieces in self.steps.iter().map(|step| step.change.description.pieces()) {
             if !groups.iter_mut().any(|group| join_clause(group, pieces)) {
@@ -240,8 +237,11 @@ impl Candidate {
                 "and",
             )
         };
-        let clauses: Vec<Sentence> =
-            groups.iter().map(|group| group.iter().map(list).collect()).collect();
+        groups.iter().map(|group| group.iter().map(list).collect()).collect()
+    }
+
+    /// The changes as imperative sentences.
+    pub(super) fn description(&self) -> Sentence {
         let join = |pair: &[Sentence]| {
             let joined = Sentence::list(pair, ", and");
             if joined.nominal_length() < MAX_JOINED_LENGTH {
@@ -250,7 +250,7 @@ impl Candidate {
                 pair.iter().cloned().map(Sentence::stop).collect()
             }
         };
-        clauses.chunks(2).map(join).collect()
+        self.clauses().chunks(2).map(join).collect()
     }
 
     /// True if a step aims a fault at one of the machines that it adds.
@@ -284,7 +284,7 @@ impl Candidate {
             lab: self.steps.first().map_or("", Step::lab),
             source: "Simulation of this scenario",
             milder: Vec::new(),
-            exposing_fault: Value::Null,
+            exposing_cell: None,
             key_metrics: &[],
         }
     }

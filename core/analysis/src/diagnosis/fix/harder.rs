@@ -24,6 +24,17 @@ pub(super) enum Severity {
     Stronger,
 }
 
+impl Severity {
+    /// The condition under which the triggers have this severity.
+    pub(super) fn condition(self) -> Option<&'static str> {
+        match self {
+            Self::AsWritten => None,
+            Self::Longer => Some("if the trigger lasts three times as long"),
+            Self::Stronger => Some("if the trigger is three times as strong"),
+        }
+    }
+}
+
 /// The faults and changes of load of a scenario.
 pub(super) struct Incident {
     /// The scenario with its defaults.
@@ -67,16 +78,20 @@ impl Incident {
         }
     }
 
-    /// The settings that switch the triggers off.
+    pub(super) fn has_trigger(&self) -> bool {
+        self.triggers().next().is_some()
+    }
+
+    /// The settings that switch every fault and change of load off.
     pub(super) fn removals(&self) -> Settings {
-        let removal = |path: &str| {
+        let removal = |(path, _): &(String, bool)| {
             if path.starts_with("faults.") {
                 (format!("{path}.enabled"), json!(false))
             } else {
-                (path.to_owned(), Value::Null)
+                (path.clone(), Value::Null)
             }
         };
-        self.triggers().map(removal).collect()
+        self.events.iter().map(removal).collect()
     }
 
     /// The name of a trigger that is a part's slider, or the path of its strength, or else of its length.

@@ -2,9 +2,9 @@
 
 use std::cell::OnceCell;
 
-use netsplit_engine::plan::Slo;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::cause::{Cause, Delay, Family, Mechanism, Place};
+use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place};
 use netsplit_scenario::results::{Declaration, ResultKind};
 use serde_json::Value;
 
@@ -36,21 +36,11 @@ pub(super) fn candidates(
     };
     let result = result_of(check);
     let causes = if bottleneck.is_some() { Vec::new() } else { causes(trials, check, sample) };
-    let latency_limits = system.plan.goals.iter().filter_map(|(_, goal)| match goal {
-        Slo::Metric { id, bound, .. } if Family::of(id) == Family::Latency => Some(*bound),
-        Slo::Metric { .. } | Slo::Verdict(_) => None,
+    let error = causes.iter().find_map(|cause| match cause.mechanism {
+        Mechanism::Failed(outcome) => Some(outcome),
+        _ => None,
     });
-    let context = Context {
-        system: &system,
-        original: &trials.original,
-        result,
-        latency_limit: latency_limits.reduce(f64::min),
-        error: causes.iter().find_map(|cause| match cause.mechanism {
-            Mechanism::Failed(outcome) => Some(outcome),
-            _ => None,
-        }),
-        advice: OnceCell::new(),
-    };
+    let context = Context { error, ..context(trials, check, &system) };
     if let Some(resource) = bottleneck {
         return build(trials, &context, &of_bottleneck(&system, resource));
     }
@@ -85,6 +75,27 @@ pub(super) fn candidates(
         )
     });
     candidates
+}
+
+/// The change that gives a node with one instance its best standby or second replica.
+pub(super) fn spare(trials: &Trials<'_>, check: &Check, node: u16) -> Option<Candidate> {
+    let system = System::new(trials.design()).ok()?;
+    let leads =
+        [Cure::ReplicatedLog, Cure::Redundancy].map(|cure| (cure, Site::at(&system, &[node])));
+    let mut spares = build(trials, &context(trials, check, &system), &leads).into_iter();
+    spares.rfind(|candidate| candidate.nodes().len() == 1)
+}
+
+fn context<'a>(trials: &'a Trials<'_>, check: &'a Check, system: &'a System<'_>) -> Context<'a> {
+    Context {
+        system,
+        original: &trials.original,
+        result: result_of(check),
+        victim: split_metric_id(check.id()).1,
+        reviews_all_parts: trials.goal.triggers.is_some(),
+        error: None,
+        advice: OnceCell::new(),
+    }
 }
 
 /// True if timing and capacity could only make the check's anomaly rare. A dead letter is no anomaly: it has used up its deliveries.
@@ -144,10 +155,7 @@ fn with_combination(mut candidates: Vec<Candidate>) -> Vec<Candidate> {
         all.and(next).filter(|_| is_new).unwrap_or(all)
     });
     // Waiting for every replica makes each a single point of failure, so it comes last.
-    let waits_for_all = |candidate: &mut Candidate| {
-        candidate.steps.iter().any(|step| step.applies(Cure::SyncReplication))
-    };
-    let last: Vec<_> = candidates.extract_if(.., waits_for_all).collect();
+    let last: Vec<_> = candidates.extract_if(.., |it| it.applies(Cure::SyncReplication)).collect();
     candidates.extend((candidates.len() > 1).then_some(all));
     candidates.extend(last);
     candidates

@@ -78,14 +78,14 @@ const FAILOVER_SETTINGS: &[Setting] = &[
 
 #[rustfmt::skip]
 const OVERLOAD: &[Cure] = &[
-    Coalescing, TtlJitter, SmallerBurst, Priorities, CallerQuota, LateScaleDown, ConsistentHashing, Jitter, LoadShedding, Deadlines, NewestFirst,
+    Coalescing, TtlJitter, SmallerBurst, Priorities, ThreadQuota, LateScaleDown, ConsistentHashing, Jitter, LoadShedding, Deadlines, NewestFirst,
     LeastOutstanding, PerRequestBalancing, LargerCache, ReadReplicas, Cores, Threads, Replicas, Partitions,
 ];
 
 /// The cures for a replica that does not answer.
 #[rustfmt::skip]
 const SILENCE: &[Cure] = &[
-    ReplicatedLog, ShortSession, Spread, FastFailover, AttemptTimeout, HealthCheck, Ejection, LeastOutstanding, Hedging, FreshEndpoints, Redundancy, Events, OwnFallback, Fallback,
+    ReplicatedLog, ShortSession, Spread, FastFailover, LeaderAsReader, AttemptTimeout, HealthCheck, Ejection, LeastOutstanding, Hedging, FreshEndpoints, Redundancy, OwnFallback, Fallback,
 ];
 
 /// The cures of a mechanism, other than a new value for one of its settings. Each applies only to some designs.
@@ -128,12 +128,12 @@ fn of_mechanism<T: Column>(mechanism: Mechanism) -> &'static [T] {
         M::NoInstance => (&[ShallowReadiness, StartupProbe, BoundedMemory, PanicThreshold, SurgeRollout, FreshEndpoints, Spread, Redundancy, Fallback], FAILOVER_SETTINGS),
         M::Down | M::Crashed => (&[
             ReplicatedLog, StartupProbe, BoundedMemory, GracefulShutdown, SurgeRollout, Readiness, ShortSession, Spread,
-            SecondAttempt, FastFailover, Reconnect, HealthCheck, FreshEndpoints, Redundancy, Events, OwnFallback, Fallback, PatientRetry,
+            LeaderAsReader, SecondAttempt, FastFailover, Reconnect, HealthCheck, FreshEndpoints, Redundancy, OwnFallback, Fallback, PatientRetry,
         ], FAILOVER_SETTINGS),
         M::Killed => (&[StartupProbe, ShallowLiveness], &[]),
         M::Shed | M::Burst | M::BusyThreads => (OVERLOAD, &[THREADS, REPLICAS]),
         M::CpuSaturated => (&[LateScaleDown, NoCpuLimit, Cores, Replicas], &[Relevant(Node, "cpu.cores"), REPLICAS]),
-        M::HeldThreads => (&[Bulkhead, AttemptTimeout, Deadlines, Breaker, Events, Fallback], &[CALL_TIMEOUT]),
+        M::HeldThreads => (&[Bulkheads, Bulkhead, AttemptTimeout, Deadlines, Breaker, Fallback], &[CALL_TIMEOUT]),
         M::CallTimeout => (&[UntriedHost, SecondAttempt], &[CALL_TIMEOUT]),
         M::RetryLoad => (&[RetryBudget, OneRetryLayer, Cancellation, Jitter, Breaker], &[Relevant(Call, "retry.attempts"), Relevant(Call, "retry.budget")]),
         M::RetryDenied => (&[], &[Relevant(Call, "retry.active"), Relevant(Call, "retry.budget"), Relevant(Call, "retry.tokens")]),
@@ -202,15 +202,15 @@ fn of_delay<T: Column>(delay: Delay) -> &'static [T] {
     use Delay as D;
     T::of(match delay {
         D::Queue => (OVERLOAD, &[Decisive(Node, "concurrency"), REPLICAS]),
-        D::Work => (&[ParallelCalls, EarlyRefresh, LeastOutstanding, Hedging, Events, Fallback], &[
+        D::Work => (&[ParallelCalls, EarlyRefresh, LeastOutstanding, Hedging, Fallback], &[
             THREADS, REPLICAS, Decisive(Node, "handlers"), Decisive(Node, "work"), Decisive(Node, "read"), Decisive(Node, "write"), Decisive(Node, "transactions"),
         ]),
         D::Throttled => (&[NoCpuLimit, Cores], &[Relevant(Node, "cpu.limit")]),
-        D::Network => (&[ParallelCalls, NearestReplica, Hedging, Events], &[]),
+        D::Network => (&[ParallelCalls, NearestReplica, Hedging], &[]),
         D::Retransmission | D::LostMessage => (&[Hedging, AttemptTimeout, Retry], &[]),
         D::Partition | D::Downtime | D::Pause | D::FailedAttempt => (SILENCE, &[]),
         D::Admission => (&[AttemptTimeout, Permits, RateLimit], &[Decisive(Call, "bulkhead.permits"), Decisive(Call, "limit.rate"), CALL_TIMEOUT]),
-        D::Connection => (&[SmallerPools, AttemptTimeout, Connections], &[Decisive(Call, "connections.size")]),
+        D::Connection => (&[SmallerPools, PoolQuota, AttemptTimeout, Connections], &[Decisive(Call, "connections.size")]),
         D::Backoff => (&[Ejection], &[Relevant(Call, "retry.backoff"), Decisive(Call, "retry.base"), Decisive(Call, "retry.cap")]),
         D::HedgeDelay => (&[Hedging], &[Relevant(Call, "hedge.after")]),
         D::Disk => (&[MajorityQuorums, Pipelining], &[Decisive(Node, "fsync")]),
@@ -312,7 +312,7 @@ pub(super) fn cures_of_untraced(mechanism: Untraced) -> &'static [Cure] {
         U::IdleReplicas => &[ScaleIn],
         U::MissedWrite => &[AntiEntropy],
         U::MissingDependency => &[CausalOrder],
-        U::SerialDelivery => &[Partitions],
+        U::SerialDelivery => &[TopicQuota, Partitions],
         U::StaleEndpoints => &[FreshEndpoints],
         U::UnconfirmedPublish => &[ConfirmedPublish],
         U::UnevenPlacement => &[ConsistentHashing],

@@ -13,6 +13,7 @@ mod harder;
 mod leads;
 pub mod mechanisms;
 mod mitigation;
+pub(crate) mod proposals;
 mod restraint;
 mod retune;
 pub(super) mod search;

@@ -36,7 +36,7 @@ pub(super) struct Restraint {
 }
 
 impl Restraint {
-    /// A stress test may hit a whole zone, and so passes `all_hit`: each node in it may then change.
+    /// A weak point may be a whole zone, and so passes `all_hit`: each node in it may then change.
     pub(super) fn new(system: &System<'_>, is_healthy: bool, all_hit: Option<&Distances>) -> Self {
         let shape = &system.plan.shape;
         let links = shape.distances.iter().zip(&system.plan.settings[0].profiles);

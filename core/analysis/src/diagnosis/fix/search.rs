@@ -37,15 +37,22 @@ const PASSES: [(Class, Grade); 3] = [
 pub(crate) struct SearchResult {
     /// The fix of the required targets, the same fix extended to the optional ones, and those of single targets.
     fixes: Vec<TestedFix>,
-    /// For each target without a fix, the change that helps most.
-    partial_fixes: Vec<Option<Candidate>>,
-    /// The objections to the changes that met a target, each with its index.
-    pub(super) objections: Vec<(usize, Objection)>,
-    /// For each target, the sentence on the user's setting that the reruns have shown to cause its failure.
-    blames: Vec<Option<Sentence>>,
+    /// One for each target.
+    pub(super) notes: Vec<Notes>,
     pub(crate) tried_count: usize,
     /// The path of a trigger's strength or length.
     pub(super) trigger_setting: Option<String>,
+}
+
+/// What the search has learnt about one target, besides its fix.
+#[derive(Default)]
+pub(super) struct Notes {
+    /// If it has no fix, the change that helps most.
+    partial_fix: Option<Candidate>,
+    /// If it has no fix, the first change that met it, and why that is none.
+    pub(super) refused: Option<(Candidate, Sentence)>,
+    /// The sentence on the user's setting that the reruns have shown to cause its failure.
+    blame: Option<Sentence>,
 }
 
 impl SearchResult {
@@ -58,7 +65,7 @@ impl SearchResult {
 
     /// The cause of the target at `index`: the settings that are to blame, and then the measured chain.
     pub(crate) fn cause_text(&self, index: usize, chain: Option<&CauseChain>) -> Option<Sentence> {
-        let blame = self.blames.get(index).and_then(Option::as_ref);
+        let blame = self.notes.get(index).and_then(|notes| notes.blame.as_ref());
         match (blame, chain) {
             (Some(blame), Some(chain)) => Some(chain.with_setting(blame)),
             (blame, chain) => blame.cloned().or(chain.map(|chain| chain.text.clone())),
@@ -66,7 +73,7 @@ impl SearchResult {
     }
 
     pub(crate) fn partial_fix_of(&self, index: usize) -> Option<&Candidate> {
-        self.partial_fixes.get(index)?.as_ref()
+        self.notes.get(index)?.partial_fix.as_ref()
     }
 }
 
@@ -78,7 +85,7 @@ pub(crate) fn search(trials: &Trials<'_>) -> SearchResult {
         best: TestedFix::default(),
         tried: Vec::new(),
         probes: vec![Vec::new(); targets.len()],
-        objections: Vec::new(),
+        passing: vec![None; targets.len()],
         crowded: Vec::new(),
     };
     let mut result = SearchResult {
@@ -99,21 +106,9 @@ pub(crate) fn search(trials: &Trials<'_>) -> SearchResult {
                 .insert(if serves_all { 0 } else { result.fixes.len() }, search.best.clone());
         }
     }
-    for (index, (target, probes)) in targets.iter().zip(search.probes).enumerate() {
-        let fix = result.fix_of(index);
-        let trial = trials.unchanged().marks[index].weakness;
-        let partial_fix = fix.is_none().then(|| mitigation::best(trials, target, trial, probes));
-        let partial_fix = partial_fix.flatten();
-        // Only a goal without known triggers is explained.
-        let blame = trials
-            .goal
-            .triggers
-            .is_none()
-            .then(|| blame(trials, index, fix, partial_fix.as_ref(), &search.tried));
-        result.partial_fixes.push(partial_fix);
-        result.blames.push(blame.flatten());
-    }
-    SearchResult { tried_count: search.tried.len(), objections: search.objections, ..result }
+    result.notes =
+        (0..targets.len()).map(|index| search.notes(index, result.fix_of(index))).collect();
+    SearchResult { tried_count: search.tried.len(), ..result }
 }
 
 struct Search<'a> {
@@ -122,7 +117,8 @@ struct Search<'a> {
     tried: Vec<Candidate>,
     /// For each target, the harmless candidates with the gaps that they leave.
     probes: Vec<Vec<(f64, Candidate)>>,
-    objections: Vec<(usize, Objection)>,
+    /// For each target, the first candidate that met it.
+    passing: Vec<Option<Candidate>>,
     /// The targets for which a candidate did not fit beside the fix of another target.
     crowded: Vec<usize>,
 }
@@ -140,6 +136,24 @@ struct Climb {
 }
 
 impl Search<'_> {
+    fn notes(&self, index: usize, fix: Option<&TestedFix>) -> Notes {
+        let trials = self.trials;
+        let (target, trial) =
+            (&trials.goal.targets[index], trials.unchanged().marks[index].weakness);
+        let probes = fix.is_none().then(|| self.probes[index].clone());
+        let partial_fix = probes.and_then(|probes| mitigation::best(trials, target, trial, probes));
+        // Only a goal without known triggers is explained.
+        if trials.goal.triggers.is_some() {
+            return Notes { partial_fix, ..Notes::default() };
+        }
+        let passing = self.passing[index].clone().filter(|_| fix.is_none());
+        Notes {
+            refused: passing.and_then(|it| trials.refusal(index, &it).map(|reason| (it, reason))),
+            blame: blame(trials, index, fix, partial_fix.as_ref(), &self.tried),
+            partial_fix,
+        }
+    }
+
     /// Adds to the best fix, so that it meets as many of the first `count` targets as possible.
     fn extend_to(&mut self, count: usize) -> TestedFix {
         let trials = self.trials;
@@ -175,6 +189,29 @@ impl Search<'_> {
                 }
             }
         }
+        for index in others {
+            self.correct_own_setting(index);
+        }
+    }
+
+    /// A machine hides a setting that prolongs the harm, until the next incident. So a fix that adds one first lowers the setting that helps most.
+    fn correct_own_setting(&mut self, index: usize) -> Option<()> {
+        let (trials, best) = (self.trials, &self.best.candidate);
+        let trial = trials.unchanged().marks[index].weakness;
+        let whole_gap = trials.goal.targets[index].gap(&trials.run_with(&[], trial)?.runs[0]);
+        let helpful = self.probes[index].iter().filter(|(gap, candidate)| {
+            *gap <= PROGRESS_RATIO * whole_gap
+                && matches!(&candidate.steps[..], [step] if step.lowers_own_setting())
+        });
+        let (_, retuning) = helpful.min_by(|a, b| a.0.total_cmp(&b.0))?;
+        let is_new = retuning.paths().all(|path| best.paths().all(|known| known != path));
+        let both = retuning
+            .and(best)
+            .filter(|_| is_new && best.adds_machines() && trials.incident.has_trigger())?;
+        let both = Some(both).filter(|it| it.nodes().len() <= trials.restraint.max_nodes)?;
+        let tested = trials.test(&both, self.best.marks.len())?;
+        self.best = self.keeps_grades(&tested, Grade::Robust).then_some(tested)?;
+        Some(())
     }
 
     fn improve(&mut self, index: usize, max_class: Class) {
@@ -280,8 +317,9 @@ impl Search<'_> {
         self.crowded.extend((!self.best.candidate.steps.is_empty()).then_some(index));
         let whole = whole?;
         let is_guarantee = addition.class() == Class::Guarantee;
-        if is_guarantee && !trials.meets(target, &whole, attempt.trial) {
-            return None;
+        if is_guarantee {
+            trials.meets(target, &whole, attempt.trial).then_some(())?;
+            self.passing[index].get_or_insert(whole);
         }
         let mut nodes = addition.nodes();
         nodes.retain(|node| !base.nodes().contains(node));
@@ -304,16 +342,18 @@ impl Search<'_> {
     fn record(&mut self, attempt: &Attempt, index: usize) {
         let trials = self.trials;
         let (target, candidate) = (&trials.goal.targets[index], &attempt.candidate);
-        let trial = Trial::as_written(target.failing_seed(trials.failing));
+        let trial = Trial::as_written(target.failing_seed(&trials.failing));
         let is_known = self.probes[index].iter().any(|(_, known)| known == candidate);
         if attempt.trial != trial || is_known || self.best.marks[index].grade > Grade::Missed {
             return;
         }
         let Some(after) = trials.run(candidate, trial) else { return };
         let gap = target.gap(&after.runs[0]);
-        match trials.objection(target, candidate, &after, trial) {
-            Some(objection) => self.objections.extend((gap <= 0.0).then_some((index, objection))),
-            None => self.probes[index].push((gap, candidate.clone())),
+        if gap <= 0.0 {
+            self.passing[index].get_or_insert_with(|| candidate.clone());
+        }
+        if trials.objection(target, candidate, &after, trial).is_none() {
+            self.probes[index].push((gap, candidate.clone()));
         }
     }
 

@@ -1,12 +1,17 @@
 //! Grades a candidate by its reruns: on every seed, and with harder triggers.
 
+use std::cell::RefCell;
+
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Slo};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::cause::Family;
+use netsplit_scenario::evaluation::harm_list::Victim;
 use netsplit_scenario::scenario::Document;
-use netsplit_scenario::{node_kinds, runner};
+use netsplit_scenario::sentence::{Quantity, Sentence};
+use netsplit_scenario::{node_kinds, runner, sentence};
 use serde_json::Value;
 
 use super::Candidate;
@@ -22,13 +27,11 @@ use crate::diagnosis::reruns::Reruns;
 use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::with_settings;
 use crate::guidance::simulator::{Run, Sample};
+use crate::weak_points::cost_in_rows;
 
 /// Without an SLO on availability, a fix must keep this fraction of it. A cure of correctness may lose more, for example to aborted transactions.
 const MIN_AVAILABILITY_KEPT: f64 = 0.9;
 const MIN_AVAILABILITY_KEPT_FOR_DATA: f64 = 0.5;
-
-/// The fraction of the goodput that a timeout or a limit must keep when no trigger is active.
-const MIN_HEALTHY_GOODPUT_KEPT: f64 = 0.98;
 
 /// Limits for a latency fix without such an SLO: the availability that it may lose, and the fraction of requests that may fail fast.
 const MAX_AVAILABILITY_LOSS: f64 = 0.001;
@@ -90,15 +93,17 @@ pub(crate) struct Trials<'a> {
     /// The unchanged design with its defaults.
     pub(super) original: Value,
     /// The unchanged design, on the seeds that are known to matter.
-    pub(super) failing: &'a Sample,
+    pub(super) failing: Sample,
     /// The harder forms of the triggers that the planner accepts.
     severities: Vec<Severity>,
+    /// The results of [`Self::cost_in_table`].
+    table_costs: RefCell<Vec<(Candidate, Option<Sentence>)>>,
 }
 
 impl<'a> Trials<'a> {
     pub(crate) fn new(
         goal: &'a Goal<'a>,
-        failing: &'a Sample,
+        failing: &Sample,
         triggers: &[String],
         reruns: &'a Reruns<'a>,
     ) -> Option<Self> {
@@ -111,8 +116,9 @@ impl<'a> Trials<'a> {
                 && with_settings(&failing.document, &settings)
                     .is_ok_and(|harder| runner::plan(&harder).is_ok())
         });
-        let removals = incident.removals();
-        let calm = (!removals.is_empty()).then(|| with_settings(&failing.document, &removals).ok());
+        let calm = incident
+            .has_trigger()
+            .then(|| with_settings(&failing.document, &incident.removals()).ok());
         let calm = calm.flatten().and_then(|calm| reruns.run(&calm, failing.runs[0].seed));
         let is_healthy = calm.is_some_and(|calm| {
             calm.runs[0].objectives.iter().all(|slo| slo.holds != CheckOutcome::No)
@@ -120,8 +126,18 @@ impl<'a> Trials<'a> {
         let distances = Distances::new(&system, &incident);
         let restraint =
             Restraint::new(&system, is_healthy, goal.triggers.as_ref().map(|_| &distances));
-        let original = system.expanded_json;
-        Some(Self { goal, reruns, incident, distances, restraint, original, failing, severities })
+        let (original, failing) = (system.expanded_json, failing.clone());
+        Some(Self {
+            goal,
+            reruns,
+            incident,
+            distances,
+            restraint,
+            original,
+            failing,
+            severities,
+            table_costs: RefCell::default(),
+        })
     }
 
     /// The design as the user wrote it.
@@ -136,11 +152,6 @@ impl<'a> Trials<'a> {
     /// Runs the design with settings that are no candidate; `None` if it is invalid.
     pub(super) fn run_with(&self, settings: &[(String, Value)], trial: Trial) -> Option<Sample> {
         self.reruns.run(&with_settings(self.design(), settings).ok()?, trial.seed)
-    }
-
-    /// True if a changed design meets a target, and not by trading the failure for a worse one.
-    pub(super) fn truly_meets(target: &Target<'_>, [before, after]: [&Sample; 2]) -> bool {
-        target.gap(&after.runs[0]) <= 0.0 && !hides_failure(&target.check, &before.runs[0], after)
     }
 
     pub(super) fn meets(&self, target: &Target<'_>, candidate: &Candidate, trial: Trial) -> bool {
@@ -183,8 +194,7 @@ impl<'a> Trials<'a> {
         after: &Sample,
         trial: Trial,
     ) -> Option<Objection> {
-        let may_dead_letter =
-            candidate.steps.iter().any(|step| step.applies(Cure::DeadLetterQueue));
+        let may_dead_letter = candidate.applies(Cure::DeadLetterQueue);
         let before = (trial.severity == Severity::AsWritten)
             .then(|| self.run(&Candidate::default(), trial))??;
         added_harm(
@@ -199,7 +209,7 @@ impl<'a> Trials<'a> {
     pub(super) fn unchanged(&self) -> TestedFix {
         let mark = |target: &Target<'_>| Mark {
             grade: Grade::Missed,
-            weakness: Trial::as_written(target.failing_seed(self.failing)),
+            weakness: Trial::as_written(target.failing_seed(&self.failing)),
         };
         TestedFix {
             candidate: Candidate::default(),
@@ -261,7 +271,7 @@ impl<'a> Trials<'a> {
         let has_margin = |target: &Target<'_>| {
             let tight = with_settings(&sample.document, &raised).ok();
             let run =
-                tight.and_then(|tight| self.reruns.run(&tight, target.failing_seed(self.failing)));
+                tight.and_then(|tight| self.reruns.run(&tight, target.failing_seed(&self.failing)));
             run.is_none_or(|run| target.gap(&run.runs[0]) <= 0.0)
         };
         let mut met = targets.iter().zip(&marks).filter(|(_, mark)| mark.grade > Grade::Missed);
@@ -269,39 +279,101 @@ impl<'a> Trials<'a> {
             .then(|| TestedFix { candidate: candidate.clone(), marks })
     }
 
-    /// The runs without and with a candidate, on all seeds; `None` if it is invalid, gives up a guarantee, or comes close to harming normal operation.
+    /// The runs without and with a candidate, on all seeds; `None` if it is invalid or has a flaw.
     pub(super) fn run_if_sound(&self, candidate: &Candidate) -> Option<[Sample; 2]> {
-        let design = candidate.apply_to(&self.failing.document)?;
-        let [_, lowered] = self.restraint.without_margins(candidate);
-        let tight =
-            with_settings(&design, &lowered).ok().filter(|tight| runner::plan(tight).is_ok());
-        if count_missing_guarantees(&design)? > count_missing_guarantees(&self.failing.document)?
-            || self.restraint.outlasts_caller(candidate)
-            || candidate.may_refuse() && self.harms_healthy_run(tight.as_ref().unwrap_or(&design))
-        {
-            return None;
-        }
+        let design =
+            candidate.apply_to(self.design()).filter(|it| self.flaw(candidate, it).is_none())?;
         let run = |design| self.reruns.simulator.run_all_seeds(design).ok();
-        Some([run(&self.failing.document)?, run(&design)?])
+        Some([run(self.design())?, run(&design)?])
     }
 
-    /// True if a design serves fewer requests than the original when no trigger is active.
-    fn harms_healthy_run(&self, design: &Document) -> bool {
-        let removals = self.incident.removals();
-        let goodput = |document: &Document| {
-            let sample = self
-                .reruns
-                .run(&with_settings(document, &removals).ok()?, self.failing.runs[0].seed)?;
-            Some(sample.runs[0].metric_or_zero("goodput"))
+    /// What is wrong with `design`, which has the candidate, whatever the incident. It is a clause that follows "but".
+    fn flaw(&self, candidate: &Candidate, design: &Document) -> Option<Sentence> {
+        if count_missing_guarantees(design) > count_missing_guarantees(self.design()) {
+            Some("it gives up a guarantee on data".into())
+        } else if self.restraint.outlasts_caller(candidate) {
+            Some("a call then outlasts the timeout of its caller".into())
+        } else {
+            self.harm_without_incident(candidate, design)
+        }
+    }
+
+    /// The work that a candidate fails when there is no incident, or nearly does. The price of a guarantee, such as an aborted transaction, is only a cost.
+    fn harm_without_incident(&self, candidate: &Candidate, design: &Document) -> Option<Sentence> {
+        let guarantees = candidate.guarantees();
+        if guarantees == *candidate {
+            return None;
+        }
+        let [_, lowered] = self.restraint.without_margins(candidate);
+        let tight = with_settings(design, &lowered).ok().filter(|it| runner::plan(it).is_ok());
+        let (seed, removals) = (self.failing.runs[0].seed, self.incident.removals());
+        let calm =
+            |design: &Document| self.reruns.run(&with_settings(design, &removals).ok()?, seed);
+        let base = guarantees.apply_to(self.design())?;
+        let before = calm(&base)?;
+        let failed = |design| failed_work(&before, &calm(design)?).into_iter().next();
+        if let Some(victim) = failed(tight.as_ref().unwrap_or(design)) {
+            let verb =
+                if failed(design).is_some() { "then fail" } else { "then come close to failing" };
+            return Some(sentence![work_noun(&victim), verb, "even without an incident"]);
+        }
+        // Work that arrives only during the incident has no calm run to vouch for it.
+        let mut victims =
+            failed_work(&self.reruns.run(&base, seed)?, &self.reruns.run(design, seed)?);
+        let flows = &calm(design)?.runs[0].harms().flows.clone();
+        victims.retain(|victim| {
+            flows.get(victim).is_none_or(|it| it.work.iter().all(|work| work.has_failed))
+        });
+        Some(sentence!["more", work_noun(victims.first()?), "then fail"])
+    }
+
+    /// What a candidate makes worse when a node that it changes crashes, hangs or is slow.
+    pub(super) fn cost_in_table(&self, candidate: &Candidate) -> Option<Sentence> {
+        let mut known = self.table_costs.borrow_mut();
+        if known.iter().all(|(other, _)| other != candidate) {
+            let designs = [self.design(), &candidate.apply_to(self.design())?];
+            let cost = cost_in_rows(designs, &candidate.nodes(), self.failing.runs[0].seed);
+            known.push((candidate.clone(), cost));
+        }
+        known.iter().find(|(other, _)| other == candidate)?.1.clone()
+    }
+
+    /// Why a candidate that meets the target at `index` in its first trial is no fix, as a clause that follows "but".
+    pub(super) fn refusal(&self, index: usize, candidate: &Candidate) -> Option<Sentence> {
+        let target = &self.goal.targets[index];
+        let objection = |trial| {
+            let objection =
+                self.objection(target, candidate, &self.run(candidate, trial)?, trial)?;
+            Some(sentence!["only by", objection.words()])
         };
-        goodput(design)
-            .zip(goodput(&self.failing.document))
-            .is_some_and(|(new, old)| new < MIN_HEALTHY_GOODPUT_KEPT * old)
+        let first = Trial::as_written(target.failing_seed(&self.failing));
+        if let Some(reason) =
+            self.flaw(candidate, &candidate.apply_to(self.design())?).or_else(|| objection(first))
+        {
+            return Some(reason);
+        }
+        if candidate.nodes().len() > self.restraint.max_nodes {
+            return Some("it changes more than two nodes".into());
+        }
+        let Some(tested) = self.test(candidate, index + 1) else {
+            return Some("it would fail with a quarter less time".into());
+        };
+        let Mark { grade, weakness } = tested.marks[index];
+        Some(match weakness.severity {
+            _ if grade > Grade::Missed => "it undoes the fix of another SLO".into(),
+            Severity::Longer | Severity::Stronger => {
+                sentence!["a check on data then fails", weakness.severity.condition()]
+            }
+            Severity::AsWritten if !self.meets(target, candidate, weakness) => {
+                sentence!["not on seed", Quantity::number(weakness.seed.into())]
+            }
+            Severity::AsWritten => objection(weakness).unwrap_or("only by lucky timing".into()),
+        })
     }
 
     fn mark(&self, target: &Target<'_>, candidate: &Candidate, sample: &Sample) -> Option<Mark> {
         let missed = |weakness| Some(Mark { grade: Grade::Missed, weakness });
-        let first_seed = target.failing_seed(self.failing);
+        let first_seed = target.failing_seed(&self.failing);
         let other_seeds = sample.runs.iter().map(|run| run.seed).filter(|seed| *seed != first_seed);
         let seeds: Vec<_> = [first_seed].into_iter().chain(other_seeds).collect();
         for trial in seeds.iter().copied().map(Trial::as_written) {
@@ -344,6 +416,28 @@ impl<'a> Trials<'a> {
     }
 }
 
+fn failed_work(before: &Sample, after: &Sample) -> Vec<Victim> {
+    let ratio = |sample: &Sample, victim: &Victim| {
+        sample.runs[0].harms().flows.get(victim).map_or(0.0, |flow| {
+            flow.work.iter().filter(|it| it.has_failed).count() as f64 / flow.work.len() as f64
+        })
+    };
+    after.runs[0]
+        .harms()
+        .flows
+        .keys()
+        .filter(|victim| ratio(after, victim) > ratio(before, victim) + 0.01)
+        .cloned()
+        .collect()
+}
+
+fn work_noun(victim: &Victim) -> Sentence {
+    match victim {
+        Victim::Requests(name) => Sentence::of_request_type("requests", name.as_deref()),
+        _ => "events".into(),
+    }
+}
+
 fn passes_narrowly(check: &Check, run: &Run) -> bool {
     let Slo::Metric { id, comparison, bound } = &check.goal else {
         return false;
@@ -366,15 +460,15 @@ fn hides_failure(check: &Check, before: &Run, sample: &Sample) -> bool {
                 && result.holds == CheckOutcome::Yes
         })
     };
-    let max_p99 = MAX_ACCEPTABLE_P99.max(2.0 * before.metric_or_zero("p99"));
+    let of_own_requests = |metric: &str| {
+        let id = split_metric_id(check.id()).1.map(|kind| format!("{metric} of {kind}"));
+        id.filter(|id| after.metric(id).is_some()).unwrap_or_else(|| metric.to_owned())
+    };
+    let [p99, id] = ["p99", "availability"].map(of_own_requests);
+    let max_p99 = MAX_ACCEPTABLE_P99.max(2.0 * before.metric_or_zero(&p99));
     let waits =
-        !check.is_about_data() && !is_within_slo("p99") && after.metric_or_zero("p99") > max_p99;
+        !check.is_about_data() && !is_within_slo(&p99) && after.metric_or_zero(&p99) > max_p99;
     let is_for_latency = Family::of(check.id()) == Family::Latency;
-    let own_requests =
-        check.id().split_once(' ').map(|(_, of_type)| format!("availability {of_type}"));
-    let id = own_requests
-        .filter(|id| after.metric(id).is_some())
-        .unwrap_or_else(|| "availability".to_owned());
     let [old, new] = [before, after].map(|run| run.metric_or_zero(&id));
     let refuses = if is_for_latency {
         let still_fails = 1.0 - new > MAX_FAIL_FAST_RATIO.max(MIN_AVAILABILITY_KEPT * (1.0 - old));

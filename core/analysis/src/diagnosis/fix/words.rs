@@ -1,10 +1,8 @@
-//! States the result of the search: what a change is, what it achieves and what it costs, or why nothing helps.
+//! States the result of the search: what a change is, what it achieves and what it costs, or why a passing change is refused.
 
 use netsplit_base::params::Field;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Slo;
-use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::cause::{Cause, Delay, Mechanism};
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::typed::input_text;
 use netsplit_scenario::scenario::{standard_entry, standard_path, value_at};
@@ -14,16 +12,15 @@ use serde::Serializer;
 
 use super::Candidate;
 use super::candidate::Step;
-use super::faults::has_outage;
-use super::harder::Severity;
+use super::cures::Cure;
+use super::leads::spare;
 use super::search::SearchResult;
 use super::side_effects::costs;
-use super::trials::{Grade, Mark, TestedFix};
+use super::trials::{Grade, Mark, TestedFix, Trials};
 use crate::diagnosis::check::Check;
 use crate::distinct::distinct;
 use crate::experiment::seeds::Design;
 use crate::guidance::advisor::Advice;
-use crate::guidance::advisor::system::{System, is_external};
 use crate::guidance::assessment::{Assessment, Rating, assess};
 use crate::guidance::simulator::{Run, Sample, Simulator, without_lesson};
 
@@ -88,7 +85,7 @@ pub enum Remedy {
     Fix(Fix),
     /// No change passes, and this one helps most.
     Mitigation(Fix),
-    /// The statement that nothing helps, and why if the cause shows it.
+    /// The statement that nothing helps, and why any change that passes is refused.
     Nothing(Sentence),
 }
 
@@ -133,27 +130,60 @@ impl Remedy {
         }
     }
 
-    /// States the result of the search for `check`, the target at `index`, whose chain of causes is `causes`.
+    /// States the result of the search for the target at `index`. Its cause may say that `lone_node` has no standby.
     pub(in crate::diagnosis) fn of(
         search: &SearchResult,
-        (index, check): (usize, &Check),
-        causes: &[Cause],
+        (trials, index): (&Trials<'_>, usize),
+        lone_node: Option<u16>,
         document: &Document,
-        simulator: &Simulator<'_>,
     ) -> Self {
-        let objection = search.objections.iter().find(|(target, _)| *target == index);
-        let harm = objection.map(|(_, objection)| sentence!["without", objection.words()]);
-        let failure = sentence!["nothing that was tried meets the SLO", harm].stop();
+        let check = &trials.goal.targets[index].check;
+        let partial_fix = search.partial_fix_of(index);
+        let refused = search.notes[index].refused.as_ref();
+        let refused = refused.filter(|(change, _)| partial_fix.is_none_or(|it| !it.equals(change)));
+        let refusal = refused.map(|(change, reason)| {
+            sentence![
+                "one change passes, but",
+                reason,
+                ":",
+                Sentence::list(&change.clauses(), ", and")
+            ]
+            .stop()
+        });
+        let nothing = "nothing that was tried meets the SLO";
+        let failure = sentence![sentence![nothing, refused.map(|_| "safely")].stop(), refusal];
+        let fix = search.fix_of(index);
+        let mut stated = fix
+            .map(|it| &it.candidate)
+            .into_iter()
+            .chain(partial_fix)
+            .chain(refused.map(|(it, _)| it));
+        let lone_node = lone_node.filter(|_| !stated.any(Candidate::adds_spare));
+        let spare = lone_node.and_then(|node| spare_result(trials, index, node));
         let state = |candidate, verdict| {
-            let change = Fix::of(candidate, check, verdict, document, simulator)?;
+            let mut change = Fix::of(candidate, check, verdict, document, trials)?;
+            change.text.push(&spare);
+            change.shared_text.push(&spare);
             Some(Fix { trigger_setting: search.trigger_setting.clone(), ..change })
         };
-        let fix = search.fix_of(index).and_then(|fix| state(&fix.candidate, Ok(fix.marks[index])));
-        let mitigation = || state(search.partial_fix_of(index)?, Err(&failure));
+        let fix = fix.and_then(|fix| state(&fix.candidate, Ok(fix.marks[index])));
         fix.map(Self::Fix)
-            .or_else(|| mitigation().map(Self::Mitigation))
-            .unwrap_or_else(|| Self::Nothing(sentence![failure, obstacle(document, causes)].stop()))
+            .or_else(|| state(partial_fix?, Err(&failure)).map(Self::Mitigation))
+            .unwrap_or_else(|| Self::Nothing(sentence![failure, spare]))
     }
+}
+
+/// What a standby or a second instance of a node would achieve for the target at `index`.
+fn spare_result(trials: &Trials<'_>, index: usize, node: u16) -> Option<Sentence> {
+    let target = &trials.goal.targets[index];
+    let trial = trials.unchanged().marks[index].weakness;
+    let candidate = spare(trials, &target.check, node)?;
+    let after = trials.run(&candidate, trial)?;
+    let is_store = after.plan.shape.traits[usize::from(node)].is_store;
+    let noun = if is_store { "with a standby alone," } else { "with more instances alone," };
+    let objection = trials.objection(target, &candidate, &after, trial);
+    let price = objection.map(|it| sentence![", at the price of", it.words()]);
+    Some(sentence![noun, target.check.result_clause(&after.runs[0]), price].stop())
 }
 
 impl Fix {
@@ -163,15 +193,17 @@ impl Fix {
         check: &Check,
         verdict: Result<Mark, &Sentence>,
         document: &Document,
-        simulator: &Simulator<'_>,
+        trials: &Trials<'_>,
     ) -> Option<Self> {
+        let simulator = trials.reruns.simulator;
         let before = simulator.run_all_seeds(&without_lesson(document)).ok()?;
         let after = simulator.run_all_seeds(&candidate.apply_to(&before.document)?).ok()?;
         let settings = set_arguments(candidate, [&before.document, &after.document])?;
         Design::with(document, &settings).ok()?;
         let clause = sentence!["then", check.result_clause(&after.runs[0])];
         let name = short_name(candidate);
-        let costs = costs(&before, &after);
+        let costs =
+            [Vec::from_iter(trials.cost_in_table(candidate)), costs(&before, &after)].concat();
         let change = sentence![candidate.description(), candidate.fault_note()];
         let short_change = short_description(candidate, &name, Names(&after.plan.shape.topology));
         let main_cost = costs
@@ -224,38 +256,12 @@ fn short_description(candidate: &Candidate, name: &str, names: Names<'_>) -> Sen
         let nodes = candidate.nodes().into_iter().map(|node| sentence![names.node_with_key(node)]);
         let nodes: Vec<_> = nodes.collect();
         let place = (!nodes.is_empty()).then(|| sentence!["for", Sentence::list(&nodes, "and")]);
-        description = sentence![name.to_owned(), place].stop();
+        let has_fallback =
+            candidate.applies(Cure::Fallback) || candidate.applies(Cure::OwnFallback);
+        let condition = has_fallback.then_some(", if the response is optional");
+        description = sentence![name.to_owned(), place, condition].stop();
     }
     sentence![description, candidate.fault_note()]
-}
-
-/// Why no policy helps, if the root of the chain shows it.
-fn obstacle(document: &Document, causes: &[Cause]) -> Option<Sentence> {
-    let (root, system) = causes.first().zip(System::new(document).ok())?;
-    let index = root.place.node(&system.plan.shape);
-    let node = Names(&system.plan.shape.topology).node(index.into());
-    let key = &system.plan.shape.topology.nodes[usize::from(index)].name;
-    Some(match (root.mechanism, root.mechanism.delay()) {
-        (Mechanism::Failed(Outcome::TooManyRequests), _) => {
-            "a rate limit admits less than the load".into()
-        }
-        _ if is_external(document.value(), &format!("nodes.{key}")) => {
-            sentence!["the work cannot finish without", node, ", which someone else runs"]
-        }
-        (_, Some(Delay::Work)) => {
-            sentence!["the time goes into the work of", node, ", which no policy shortens"]
-        }
-        (_, Some(Delay::Network)) => {
-            sentence!["the time goes into the distance to", node, ", which no policy shortens"]
-        }
-        _ if has_outage(&system, index) && system.initial_replicas(index) > 1 => {
-            sentence!["the fault hits every replica of", node, ", so more replicas do not help"]
-        }
-        (Mechanism::Failed(Outcome::Error), _) => {
-            sentence!["the errors arise in", node, ", and the work cannot finish without it"]
-        }
-        _ => return None,
-    })
 }
 
 impl TestedFix {
@@ -284,11 +290,7 @@ impl TestedFix {
 
 /// The condition under which a fix no longer passes.
 fn limit_phrase(mark: Mark) -> Option<&'static str> {
-    match (mark.grade, mark.weakness.severity) {
-        (Grade::Missed, _) | (_, Severity::AsWritten) => None,
-        (_, Severity::Longer) => Some("if the trigger lasts three times as long"),
-        (_, Severity::Stronger) => Some("if the trigger is three times as strong"),
-    }
+    mark.weakness.severity.condition().filter(|_| mark.grade > Grade::Missed)
 }
 
 /// The seeds on which a fix passes, and its limit. A pass is evidence only on a seed on which the check did not pass before.
@@ -338,7 +340,7 @@ fn overrides_default(document: &Document, path: &str) -> bool {
 }
 
 /// The settings in standard terms, without those that change nothing.
-fn set_arguments(
+pub(super) fn set_arguments(
     candidate: &Candidate,
     [original, fixed]: [&Document; 2],
 ) -> Option<Vec<(String, String)>> {

@@ -7,10 +7,9 @@ use serde_json::json;
 use super::part::{Alternatives, Route, number, only_if, together};
 use crate::diagnosis::fix::candidate::Change;
 use crate::diagnosis::fix::faults::has_outage;
-use crate::guidance::advisor::calls::{allows_fallback, short_open_breaker_fix};
+use crate::guidance::advisor::calls::{only_reads, short_open_breaker_fix};
 use crate::guidance::advisor::deployment::health_check_fix;
 use crate::guidance::advisor::system::Call;
-use crate::guidance::advisor::words::{guards_access, is_database};
 
 pub(super) fn least_outstanding(route: &Route<'_>) -> Alternatives {
     let text = &sentence!["balance", route, "by least outstanding requests"];
@@ -127,28 +126,6 @@ fn shorter_registration(route: &Route<'_>) -> Option<Alternatives> {
     (ttl < registry.span("ttl")?).then(|| registry.set("ttl", ttl.to_string(), &text))
 }
 
-/// A bulkhead helps only a caller that has other requests to serve.
-pub(super) fn bulkhead(route: &Route<'_>) -> Alternatives {
-    let threads = route.caller().count("concurrency").unwrap_or(0);
-    let (_, other_rate) = route.system.split_rate_by_route(route.call.route);
-    only_if(
-        other_rate > 0.0,
-        [threads / 2, threads / 4].map(|permits| limit_concurrency(route, permits)).concat(),
-    )
-}
-
-pub(super) fn limit_concurrency(route: &Route<'_>, permits: u64) -> Alternatives {
-    let is_tighter = permits > 0 && route.count("bulkhead.permits").is_none_or(|old| old > permits);
-    let text = sentence!["allow only", number(permits), "concurrent", route, ", with a bulkhead"];
-    let no_queue = route.switch(
-        "bulkhead.queue",
-        0,
-        &sentence!["reject", route, "at once when their bulkhead is full"],
-    );
-    let limit = only_if(is_tighter, route.set("bulkhead.permits", permits, &text));
-    only_if(!route.is_background(), together([limit, no_queue]))
-}
-
 pub(super) fn breaker(route: &Route<'_>) -> Alternatives {
     only_if(
         route.get("breaker.enabled") != true && !route.is_background(),
@@ -192,15 +169,8 @@ pub(super) fn smaller_pools(route: &Route<'_>) -> Alternatives {
     let replicas: u64 = pools.map(|call| system.max_replicas(call.from)).sum();
     let shrink = |pool_count: u64| {
         let size = (limit / pool_count.max(1)).max(1);
-        let keys = ["connections.initial", "connections.least", "connections.size"].into_iter();
-        let settings: Vec<_> = keys
-            .filter(|key| route.count(key) > Some(size))
-            .map(|key| (key, json!(size)))
-            .collect();
-        route.set_all(
-            &settings,
-            &sentence!["limit each connection pool for", route, "to", number(size)],
-        )
+        let text = sentence!["limit each connection pool for", route, "to", number(size)];
+        only_if(route.count("connections.size") > Some(size), route.with_pool_size(size, &text))
     };
     [replicas, 2 * replicas].map(shrink).concat()
 }
@@ -214,8 +184,9 @@ pub(super) fn fallback(route: &Route<'_>) -> Alternatives {
     let applies = is_faulty
         && may_be_optional(route)
         && !below.any(|call| call.reaches_fault() && may_be_optional(&call));
-    let fallback =
-        route.set("fallback", "static", &sentence!["use a static fallback when", route, "fail"]);
+    let condition = sentence!["if", route.caller(), "can answer without", route.callee()];
+    let text = sentence![condition, ", use a static fallback when the call fails"];
+    let fallback = route.set("fallback", "static", &text);
     only_if(applies, together([fallback, super::retries::shorter_timeouts(route)]))
 }
 
@@ -225,7 +196,8 @@ pub(super) fn own_fallback(route: &Route<'_>) -> Alternatives {
     only_if(is_written, fallback(route))
 }
 
-/// False if the caller has nothing to respond with when the call fails: the callee holds its data, guards its access, or does most of its work.
+/// False if the caller has nothing to respond with when the call fails: the callee holds its data, or does most of its work. Whether the
+/// caller may really do without the response is for the reader to decide.
 fn may_be_optional(route: &Route<'_>) -> bool {
     let (system, caller, callee) = (route.system, route.caller(), route.callee());
     let size = |call: &Call<'_>| system.call_tree(call).count();
@@ -235,7 +207,5 @@ fn may_be_optional(route: &Route<'_>) -> bool {
     caller.is_service()
         && size(&route.call) <= other_work + usize::from(has_own_work)
         && callee.is_service()
-        && !is_database(callee.name)
-        && !guards_access(system.node(callee.index))
-        && allows_fallback(system, &route.call)
+        && only_reads(system, &route.call)
 }

@@ -3,7 +3,8 @@
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Sentence;
 
-use super::part::{Alternatives, Node, number, only_if, together};
+use super::part::{Alternatives, Node, Route, number, only_if, together};
+use super::retries::retry_once;
 use super::stores::majorities;
 
 pub(super) fn overlapping_quorums(node: &Node<'_>) -> Alternatives {
@@ -125,8 +126,25 @@ pub(super) fn leader_reads(node: &Node<'_>) -> Alternatives {
             &sentence!["confirm each read of", node, "with a quorum (ReadIndex)"],
         )
     } else {
-        node.switch("replication.reads", "leader", &sentence!["read from the leader of", node])
+        let mut settings = vec![("replication.reads", "leader".into())];
+        settings.extend(spares_leader(node).then(|| (LEADER_READS, true.into())));
+        let text = sentence!["read from the leader of", node];
+        only_if(node.has("replication.reads"), node.set_all(&settings, &text))
     }
+}
+
+const LEADER_READS: &str = "replication.leader_reads";
+
+fn spares_leader(node: &Node<'_>) -> bool {
+    node.get(LEADER_READS) == false
+}
+
+/// Lets reads go to the leader, if they go only to followers, and fail over to it.
+pub(super) fn leader_as_reader(route: &Route<'_>) -> Alternatives {
+    let store = route.callee();
+    let reads =
+        store.set(LEADER_READS, true, &sentence!["let the leader of", store, "serve reads too"]);
+    only_if(spares_leader(&store), together([reads, retry_once(route)]))
 }
 
 pub(super) fn causal_order(node: &Node<'_>) -> Alternatives {

@@ -5,8 +5,11 @@ mod calls;
 mod capacity;
 mod consistency;
 mod events;
+mod isolation;
 mod part;
 mod placement;
+#[cfg(test)]
+mod recipes;
 mod retries;
 mod scope;
 mod services;
@@ -48,6 +51,9 @@ macro_rules! cures {
         /// A pattern that removes or contains a mechanism.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub(super) enum Cure { $($cure),* }
+
+        #[cfg(test)]
+        const ALL: &[Cure] = &[$(Cure::$cure),*];
 
         static DEFINITIONS: &[Definition] = &[$(Definition { class: Class::$class, name: $name, lab: $lab, scope: Scope::$scope($($build),+) }),*];
     };
@@ -119,7 +125,12 @@ cures! {
     HealthCheck: Policy, "Health check", "failure-detection", Call(calls::health_check);
     Reconnect: Policy, "Skip broken connections", "failure-detection", Call(calls::reconnect);
     FreshEndpoints: Policy, "Fresher endpoints", "service-discovery", Call(calls::fresh_endpoints);
-    Bulkhead: Policy, "Bulkhead", "bulkhead", Call(calls::bulkhead);
+    Bulkhead: Policy, "Bulkhead", "bulkhead", Call(isolation::bulkhead);
+    Bulkheads: Policy, "Bulkheads", "bulkhead", Call(isolation::bulkheads);
+    ThreadQuota: Policy, "Separate work", "shared-database", EachNode(isolation::thread_quota);
+    PoolQuota: Policy, "Separate work", "bulkhead", Call(isolation::pool_quota);
+    TopicQuota: Policy, "Separate work", "bulkhead", EachNode(isolation::topic_quota);
+    LeaderAsReader: Policy, "Reads at the leader", "read-replicas", Call(consistency::leader_as_reader);
     Breaker: Policy, "Circuit breaker", "circuit-breaker", Call(calls::breaker);
     TolerantBreaker: Policy, "Failure-rate breaker", "circuit-breaker", Call(calls::tolerant_breaker);
     Cancellation: Policy, "Cancellation", "timeouts-and-deadlines", Call(calls::cancellation);
@@ -127,7 +138,6 @@ cures! {
     PanicThreshold: Policy, "Panic threshold", "load-balancing", Rule("eject-all", "set a panic threshold of 50 % for the outlier detection on");
     SmallerPools: Policy, "Smaller pools", "connection-stampede", Call(calls::smaller_pools);
     ParallelCalls: Policy, "Parallel calls", "chatty-services", Rule("calls-in-a-row", "make the independent calls in parallel at");
-    Events: Policy, "Events", "sync-or-events", Rule("calls-for-events", "publish an event instead of waiting for notifications at");
     ShallowLiveness: Policy, "TCP liveness probe", "liveness-cascade", Rule("fragile-liveness", "use a TCP liveness probe for");
     ShallowReadiness: Policy, "Shallow readiness probe", "liveness-cascade", Rule("deep-readiness", "use a readiness probe that calls no dependency for");
     Readiness: Policy, "Readiness probe", "rolling-deployment", Rule("no-readiness", "add a readiness probe every 2 s to");
@@ -141,7 +151,6 @@ cures! {
     LoadShedding: Policy, "Load shedding", "backpressure", Node(services::load_shedding);
     BoundedMemory: Policy, "Load shedding", "backpressure", Node(services::bounded_memory);
     NewestFirst: Policy, "Adaptive LIFO", "backpressure", Node(services::newest_first);
-    CallerQuota: Policy, "Bulkhead", "shared-database", Node(services::caller_quota);
     LateScaleDown: Policy, "Later scale-down", "autoscaling", Node(services::late_scale_down);
     NoCpuLimit: Policy, "No CPU limit", "cpu-throttling", Node(services::no_cpu_limit);
     ScaleIn: Policy, "Fewer replicas", "scaling-cost", EachNode(capacity::scale_in);

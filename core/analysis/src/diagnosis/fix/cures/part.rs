@@ -4,8 +4,11 @@ use std::cell::OnceCell;
 use std::ops::Deref;
 
 use netsplit_base::params::Kind;
+use netsplit_base::result_names::split_metric_id;
 use netsplit_base::time::Span;
+use netsplit_engine::plan::Slo;
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::cause::Family;
 use netsplit_scenario::scenario::value_at;
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::{Fragment, Names, Piece, Quantity, Sentence};
@@ -27,8 +30,10 @@ pub(in crate::diagnosis::fix) struct Context<'a> {
     pub(crate) original: &'a Value,
     /// The id of the metric or verdict to fix.
     pub(crate) result: &'a str,
-    /// The tightest latency that an SLO demands, in seconds.
-    pub(crate) latency_limit: Option<f64>,
+    /// The request type or topic that the result is about, if any.
+    pub(crate) victim: Option<&'a str>,
+    /// True if the change is judged by the faults of all parts, and not only by this failure.
+    pub(crate) reviews_all_parts: bool,
     /// The error with which most failed attempts end, if they do not time out.
     pub(crate) error: Option<Outcome>,
     pub(crate) advice: OnceCell<Vec<Advice>>,
@@ -56,6 +61,16 @@ pub(in crate::diagnosis::fix) struct Route<'a> {
 }
 
 impl Context<'_> {
+    /// The tightest latency in seconds that an SLO demands of all requests, or of a type that `matters`.
+    pub(super) fn latency_limit(&self, matters: &dyn Fn(&str) -> bool) -> Option<f64> {
+        let limits = self.system.plan.goals.iter().filter_map(|(_, goal)| {
+            let Slo::Metric { id, bound, .. } = goal else { return None };
+            (Family::of(id) == Family::Latency && split_metric_id(id).1.is_none_or(matters))
+                .then_some(*bound)
+        });
+        limits.reduce(f64::min)
+    }
+
     pub(crate) fn node(&self, index: u16) -> Node<'_> {
         Node { part: self.part("nodes", &self.system.node(index).name), index }
     }
@@ -305,17 +320,24 @@ impl<'a> Route<'a> {
             .any(|call| !self.context.node(call.to).faults().is_empty())
     }
 
+    /// Sets the size of the connection pool, and lowers the counts that must not exceed it.
+    pub(super) fn with_pool_size(&self, size: u64, description: &Sentence) -> Alternatives {
+        let counts = ["connections.initial", "connections.least"].into_iter();
+        let keys = counts.filter(|key| self.count(key) > Some(size)).chain(["connections.size"]);
+        self.set_all(&keys.map(|key| (key, size.into())).collect::<Vec<_>>(), description)
+    }
+
     pub(super) fn attempts(&self) -> u32 {
         self.call.settings.retry.attempts
     }
 
-    /// The seconds that the call may take before it misses a latency SLO, or before it or a caller times out.
+    /// The seconds that the call may take before it misses a latency SLO of its requests, or before it or a caller times out.
     pub(super) fn time_budget(&self) -> f64 {
         let calls = upstream_routes(self.system, &[self.call.route]).into_iter();
         let timeouts = calls.filter_map(|route| self.system.call(route).max_attempt_duration());
         timeouts
             .map(Span::as_secs)
-            .chain(self.context.latency_limit)
+            .chain(self.context.latency_limit(&|kind| self.system.carries(&self.call, kind)))
             .reduce(f64::min)
             .unwrap_or(2.0)
     }

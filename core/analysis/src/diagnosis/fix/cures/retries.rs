@@ -167,7 +167,9 @@ pub(super) fn shorter_timeouts(route: &Route<'_>) -> Alternatives {
             &sentence!["time out", route, "after", Quantity::exact(timeout)],
         )
     };
-    only_if(!route.is_background(), [5.0, 20.0].map(timeout).concat())
+    // Only the callers' timeouts hint at the latency of a call without its own, and they may be far longer.
+    let tightest = only_if(!route.has("timeout"), timeout(100.0));
+    only_if(!route.is_background(), [timeout(5.0), timeout(20.0), tightest].concat())
 }
 
 pub(super) fn attempt_timeout(route: &Route<'_>) -> Alternatives {

@@ -3,8 +3,8 @@
 use netsplit_scenario::cause::Place;
 use netsplit_scenario::sentence;
 
+use super::isolation::has_noisy_neighbour;
 use super::part::{Alternatives, Context, Node, Part, Route, together, upstream_routes};
-use super::services::has_noisy_neighbour;
 use crate::diagnosis::fix::candidate::Change;
 use crate::distinct::distinct;
 use crate::guidance::advisor::system::System;
@@ -122,7 +122,7 @@ impl Scope {
 fn from_advice(context: &Context<'_>, advice: &Advice, words: &'static str) -> Alternatives {
     let mut keys = advice.path.split('.');
     let owner = context.part(keys.next().unwrap_or_default(), keys.next().unwrap_or_default());
-    // A rule gives each new call a timeout so that no other rule objects. The cure does not need it.
+    // A rule may add a timeout so that no other rule objects. The cure does not need it.
     let settings = advice.fix.iter().filter(|(path, _)| path.rsplit('.').next() != Some("timeout"));
     vec![vec![Change::new(sentence![words, owner], settings.cloned().collect())]]
 }

@@ -5,11 +5,8 @@ use netsplit_base::time::Span;
 use netsplit_scenario::sentence;
 use serde_json::{Value, json};
 
-use super::part::{Alternatives, Node, Part, Route, number, only_if, together};
+use super::part::{Alternatives, Node, Part, number, only_if, together};
 use crate::guidance::advisor::system::parse_parameter;
-
-/// A fan-out floods its callee if one request makes this many calls for each thread.
-const FLOOD_CALLS_PER_THREAD: u64 = 20;
 
 pub(super) fn authentication(node: &Node<'_>) -> Alternatives {
     only_if(
@@ -125,26 +122,6 @@ pub(super) fn bounded_memory(node: &Node<'_>) -> Alternatives {
     only_if(node.has("out_of_memory"), load_shedding(node))
 }
 
-/// True if one kind of work can take the threads that it shares with others: a fault changes only its handler, or it arrives as a huge fan-out.
-pub(super) fn has_noisy_neighbour(node: &Node<'_>) -> bool {
-    let is_changed = |handler: &&Part<'_>| {
-        let prefix = format!("{}.", handler.path);
-        let mut paths = node.faults().into_iter().filter_map(|(_, fault)| fault["path"].as_str());
-        paths.any(|path| path == handler.path || path.starts_with(&prefix))
-    };
-    let handlers = node.children("handlers");
-    let threads = node.count("concurrency").unwrap_or(1) * u64::from(node.replicas());
-    let floods = |step: &Part<'_>| {
-        step.get("fan_out") == node.name
-            && step.count("calls") >= Some(FLOOD_CALLS_PER_THREAD * threads)
-    };
-    let callers: Vec<_> =
-        node.system.calls_to(node.index).map(|call| node.context.node(call.from)).collect();
-    (1..handlers.len()).contains(&handlers.iter().filter(is_changed).count())
-        || callers.len() > 1
-            && callers.iter().any(|caller| caller.descendants_with("fan_out").iter().any(floods))
-}
-
 pub(super) fn newest_first(node: &Node<'_>) -> Alternatives {
     let is_fifo = node.get("queueing.order").as_str().is_none_or(|order| order == "fifo");
     let order = node.set(
@@ -153,18 +130,6 @@ pub(super) fn newest_first(node: &Node<'_>) -> Alternatives {
         &sentence!["make", node, "serve the newest requests first under overload (adaptive LIFO)"],
     );
     only_if(is_fifo && node.has("concurrency") && !node.has("queue"), order)
-}
-
-/// Keeps one of several callers from taking all threads of a shared node.
-pub(super) fn caller_quota(node: &Node<'_>) -> Alternatives {
-    let routes: Vec<_> =
-        node.system.calls_to(node.index).map(|call| node.context.route(call.route)).collect();
-    let threads = node.count("concurrency").unwrap_or(0) * u64::from(node.replicas());
-    let quota = |route: &Route<'_>| {
-        let permits = threads / 2 / u64::from(route.caller().replicas().max(1));
-        only_if(route.caller().is_service(), super::calls::limit_concurrency(route, permits))
-    };
-    only_if(routes.len() > 1, routes.iter().flat_map(quota).collect())
 }
 
 pub(super) fn late_scale_down(node: &Node<'_>) -> Alternatives {

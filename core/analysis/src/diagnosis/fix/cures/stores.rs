@@ -182,7 +182,7 @@ pub(super) fn majorities(node: &Node<'_>, replicas: u64) -> Alternatives {
 }
 
 pub(super) fn speculative_reads(node: &Node<'_>) -> Alternatives {
-    let delay = round_up(node.context.latency_limit.unwrap_or(0.1) / 5.0);
+    let delay = round_up(node.context.latency_limit(&|_| true).unwrap_or(0.1) / 5.0);
     let text =
         sentence!["send a slow read of", node, "to one more replica after", Quantity::exact(delay)];
     only_if(

@@ -4,7 +4,7 @@ use netsplit_base::time::Span;
 use netsplit_scenario::sentence;
 use serde_json::{Value, json};
 
-use super::part::{Alternatives, Node, only_if, together};
+use super::part::{Alternatives, Node, Part, only_if, together};
 use super::retries::retry_conflicts;
 use crate::diagnosis::fix::candidate::Change;
 
@@ -71,25 +71,35 @@ pub(super) fn idempotent_steps(node: &Node<'_>) -> Alternatives {
     }))
 }
 
-/// Compensates each step at a service that has no compensation. The undo is assumed to do the same work as its step.
 pub(super) fn missing_compensations(node: &Node<'_>) -> Alternatives {
     let steps = node.children("steps");
-    together(steps.iter().filter(|step| !step.has("compensate")).filter_map(|step| {
-        let callee = step.get("call").as_str()?;
-        let mut settings = vec![(format!("{}.compensate", step.path), json!(callee))];
-        if let Some(action) = step.get("endpoint").as_str() {
-            let undo = format!("cancel-{action}");
-            let handlers = format!("nodes.{callee}.handlers");
-            let written = node.system.document.get(&handlers)?;
-            let handler = written.get(&undo).or(written.get(action))?;
-            settings.push((format!("{handlers}.{undo}"), handler.clone()));
-            settings.push((format!("{}.compensate_endpoint", step.path), json!(undo)));
-        }
-        Some(vec![vec![Change::new(
-            sentence!["add a compensation to the step at", node.names().node_with_key(callee)],
-            settings,
-        )]])
-    }))
+    let changes = steps.iter().filter(|step| !step.has("compensate")).filter_map(compensation);
+    together(changes.map(|change| vec![vec![change]]))
+}
+
+/// Compensates a step at a service with the undo that the service declares. If it declares no effects, a new undo does the same work as the step.
+fn compensation(step: &Part<'_>) -> Option<Change> {
+    let callee = step.context.part("nodes", step.get("call").as_str()?);
+    let action = step.get("endpoint").as_str();
+    let mut settings = vec![(format!("{}.compensate", step.path), json!(callee.name))];
+    let endpoint = format!("{}.compensate_endpoint", step.path);
+    if callee.has("effects") {
+        let mut handlers = action.into_iter().chain(["write", "any"]);
+        let handler =
+            handlers.find(|name| !callee.get("handlers")[name].is_null()).unwrap_or("any");
+        let undo = callee.get("effects")[handler].as_str().filter(|undo| *undo != "none")?;
+        settings.push((endpoint, json!(undo)));
+        let text = sentence!["compensate the step at", callee, "with", undo.to_owned()];
+        return Some(Change::new(text, settings));
+    }
+    if let Some(action) = action {
+        let undo = format!("cancel-{action}");
+        let handlers = format!("{}.handlers", callee.path);
+        let written = step.system.document.get(&handlers)?;
+        let handler = written.get(&undo).or(written.get(action))?;
+        settings.extend([(format!("{handlers}.{undo}"), handler.clone()), (endpoint, json!(undo))]);
+    }
+    Some(Change::new(sentence!["add a compensation to the step at", callee], settings))
 }
 
 pub(super) fn compensate_unknown(node: &Node<'_>) -> Alternatives {

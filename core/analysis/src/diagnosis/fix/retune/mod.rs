@@ -30,8 +30,8 @@ pub(super) struct Retuning {
     pub(super) name: String,
     /// True if the setting belongs to a mechanism in the chain of causes.
     pub(super) is_relevant: bool,
-    /// True if it may fail calls that would have succeeded.
-    pub(super) may_refuse: bool,
+    /// True if it is less than the user's value.
+    pub(super) lowers: bool,
     /// True if it may repeat attempts that were not repeated.
     pub(super) may_repeat: bool,
     /// True if it shortens a backoff, which adds load where a declared cure may add none.
@@ -128,7 +128,7 @@ fn candidate(
         class: if is_headroom { Class::Headroom } else { Class::Policy },
         name: words::name(setting, &variation),
         is_relevant: setting.is_relevant,
-        may_refuse: !is_headroom,
+        lowers: variation.direction == Direction::Down,
         may_repeat: setting.policy() == "retry" && variation.direction != Direction::Down,
         hastens_retries: setting.policy() == "retry"
             && setting.param.kind == Kind::Time
