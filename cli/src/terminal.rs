@@ -8,7 +8,7 @@ use crate::embedded;
 use crate::output::{sanitize, sanitize_line};
 
 /// Longer lines are hard to read, however wide the terminal is.
-const MAX_WIDTH: usize = 120;
+pub(crate) const MAX_WIDTH: usize = 120;
 
 /// Keeps two words on one line. It is printed as a plain space.
 const NO_BREAK_SPACE: &str = "\u{a0}";
@@ -65,6 +65,11 @@ impl Terminal {
             has_colour: is_terminal && !forbids_colour && console::colors_enabled(),
             ..Self::default()
         }
+    }
+
+    /// Wraps the text for a file or a pipe too.
+    pub(crate) fn wrapped(self) -> Self {
+        Self { width: self.width.or(Some(MAX_WIDTH)), ..self }
     }
 
     /// Leaves out the blank lines between groups, if `is_dense`.

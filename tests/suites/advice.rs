@@ -4,7 +4,7 @@ mod failures;
 mod fixes;
 mod planted;
 mod steps;
-mod stress;
+mod weak_points;
 
 use netsplit_analysis::guidance::{Job, Simulator};
 use netsplit_base::summary::Summary;

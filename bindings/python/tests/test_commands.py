@@ -68,9 +68,13 @@ def test_optimize_finds_the_winner_of_the_cli(service: Path) -> None:
     assert ElementTree.fromstring(result._repr_svg_()).tag.endswith("svg")
 
 
-def test_report_has_the_findings_of_the_cli(service: Path) -> None:
+def test_report_has_the_cells_of_the_cli(service: Path, tmp_path: Path) -> None:
     result = netsplit.report(service, set={"nodes.app.replicas": 1}, fixes=0)
-    assert result == json.loads(cli("report", service, "--set=nodes.app.replicas=1", "--fixes=0", "--json").stdout)
+    printed = cli("report", service, "--set=nodes.app.replicas=1", "--fixes=0", "--fail-on-harm", "--json").stdout
+    assert result == json.loads(printed)
+    baseline = tmp_path / "baseline.json"
+    baseline.write_text(json.dumps(result))
+    assert netsplit.report(service, set={"nodes.app.replicas": 1}, fixes=0, baseline=baseline).passed
     assert result.to_polars()["weakness"][0] == "single-point-of-failure"
     assert not result.passed
     assert netsplit.report(service, fixes=0, fail_on_harm=["slow-dependency", "bottleneck"]).passed is False
@@ -83,7 +87,7 @@ def test_report_and_lint_name_the_assumptions_of_an_imported_model() -> None:
     with pytest.warns(netsplit.NetsplitWarning) as caught:
         result = netsplit.report(imported, set={"duration": "10s"}, fixes=0)
     assert any("SLOs are assumed" in str(warning.message) for warning in caught)
-    assert any("capacity" in experiment["reason"] for experiment in result["not_tested"])
+    assert "capacity" in result["load"]["untested"]
     rules = {row["rule"] for row in netsplit.lint(imported, seeds=0)}
     assert "assumption" in rules
     assert "no-timeout" not in rules

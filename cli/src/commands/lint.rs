@@ -11,11 +11,14 @@ use netsplit_engine::plan::{Notice, Plan};
 use netsplit_interop::products;
 use netsplit_scenario::runner::caveats::notice_text;
 use netsplit_scenario::scenario::{Document, standard_path};
+use netsplit_session::session::checks::outcome_word;
 use serde_json::{Value, json};
 
 use super::study::{assumption_caveats, print_run_caveats, run_jobs};
 use crate::arguments::Lint;
 use crate::progress::Progress;
+use crate::report::write_answer;
+use crate::terminal::{Terminal, Tone};
 use crate::{output, source};
 
 /// The budget of simulated events for measuring one piece of advice.
@@ -65,7 +68,8 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
             &(caveat_section("Assumptions", &assumptions)
                 + &caveat_section("Notices", &run_notices)),
         )?;
-        print(&failures.iter().map(failure_text).collect::<String>())?;
+        let failures: String = failures.iter().map(failure_text).collect();
+        progress.suspend(|| output::print(&failures))?;
     }
     let advice_groups = measure_advice(&document, lint.all, &simulator, &progress)?;
     progress.clear();
@@ -199,21 +203,19 @@ fn notices_or_summary(
     }
 }
 
+/// Formats a failed check as `run` does.
 fn failure_text(failure: &Failure) -> String {
-    let Failure { rule, path, problem, .. } = failure;
-    let mut lines: Vec<_> =
-        failure.trigger.iter().map(|text| format!("Trigger: {text}.")).collect();
-    lines.extend(failure.causes.iter().map(|cause| format!("Cause: {cause}.")));
-    lines.extend(failure.no_cure.iter().map(|sentence| format!("{sentence}.")));
-    lines.extend(failure.cure.iter().flat_map(|cure| change_lines("Fix: ", cure)));
-    lines.extend(
-        failure
-            .mitigation
-            .iter()
-            .flat_map(|partial_fix| change_lines("Best partial fix: ", partial_fix)),
-    );
-    let path = standard_path(path);
-    format!("\n{path} [{rule}]: {problem}.\n  {}\n", lines.join("\n  "))
+    let mut out = Terminal::for_stdout();
+    out.verbatim("\n");
+    let outcome = format!("{}  ", outcome_word(failure.holds));
+    out.paragraph("  ", Tone::of(failure.holds), &outcome, &format!("{}.", failure.problem));
+    write_answer(&mut out, &failure.answer);
+    if let Some(reason) =
+        failure.no_cure.as_ref().filter(|_| failure.answer.remedy.text().is_none())
+    {
+        out.paragraph("    ", Tone::Plain, "", &format!("{reason}."));
+    }
+    out.finish().trim_end().to_owned() + "\n"
 }
 
 /// Formats the advice. Unless `shows_all`, it only counts advice that its trials show to be useless or harmful.
@@ -235,7 +237,7 @@ fn advice_section(groups: &[AdviceGroup], shows_all: bool, seeds: u32) -> String
 
 fn advice_text((assessment, similar): &AdviceGroup) -> String {
     let Advice { rule, path, problem, .. } = &assessment.advice;
-    let mut lines = change_lines("", assessment);
+    let mut lines = change_lines(assessment);
     if !similar.is_empty() {
         let paths: Vec<_> = similar.iter().map(|advice| advice.path.as_str()).collect();
         lines.push(format!("Also found at {}. Use --all for the details.", paths.join(", ")));
@@ -245,9 +247,9 @@ fn advice_text((assessment, similar): &AdviceGroup) -> String {
     format!("\n{path} [{rule}]: {problem}.\n  {lines}\n")
 }
 
-pub(super) fn change_lines(label: &str, assessment: &Assessment) -> Vec<String> {
+fn change_lines(assessment: &Assessment) -> Vec<String> {
     let Advice { remedy, lab, .. } = &assessment.advice;
-    let mut lines = vec![format!("{label}{remedy}.")];
+    let mut lines = vec![format!("{remedy}.")];
     match (assessment.rating, &assessment.warning) {
         (Rating::Unmeasured, _) | (_, None) => {}
         (Rating::Harmful, Some(why)) => lines.push(format!("Not recommended: {why}.")),
@@ -282,7 +284,7 @@ fn fix_notes(fixed: &FixReport) -> impl Iterator<Item = String> {
     applied_notes.chain(skipped_notes).chain(failure_notes)
 }
 
-pub(super) fn advice_json(assessment: &Assessment) -> Value {
+fn advice_json(assessment: &Assessment) -> Value {
     let mut value = json!(assessment.advice);
     let trials = assessment.trials.iter();
     value["differences"] = trials.map(|(_, difference)| json!(difference)).collect();
@@ -299,8 +301,8 @@ fn failure_json(failure: &Failure) -> Value {
     let mut value = failure.cure.as_ref().map_or_else(unfixed_entry, advice_json);
     value["check"] = json!(failure.check);
     value["holds"] = json!(failure.holds);
-    value["trigger"] = json!(failure.trigger);
-    value["causes"] = json!(failure.causes);
+    value["trigger"] = json!(failure.trigger());
+    value["causes"] = json!(failure.causes());
     value["mitigation"] = json!(failure.mitigation.as_ref().map(advice_json));
     value
 }

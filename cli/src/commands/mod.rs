@@ -54,7 +54,7 @@ pub(crate) fn execute(command: &Command) -> Result<CheckOutcome, Issues> {
         Command::Inevitable(inevitable) => return inevitable::analyze_inevitability(inevitable),
         Command::Latency(latency) => latency::import_latency(latency),
         Command::Model(model) => model::build_model(model),
-        Command::Report(report) => return report::print_stress_report(report),
+        Command::Report(report) => return report::report(report),
         Command::Link(address) => link::print_link(address),
         Command::Open(open) => open::open(open),
         Command::Lint(lint) => lint::lint(lint),

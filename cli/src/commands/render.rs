@@ -131,8 +131,12 @@ fn draw_stage(args: &Render, link: &Link, times: &RenderTimes) -> Result<Option<
     args.figure.as_deref().map(|id| stage.check_figure(id)).transpose()?;
     let times = if args.animate { stage.playback(times.range, FRAME_COUNT) } else { stage.still() };
     let widens = args.width.is_none() && !link.document.positions().is_empty();
-    let framing =
-        Framing { controls: &stage.controls(), is_figure_alone: !args.stage, width: args.width, widens };
+    let framing = Framing {
+        controls: &stage.controls(),
+        is_figure_alone: !args.stage,
+        width: args.width,
+        widens,
+    };
     let picture = Progress::spinner("drawing").finish_after(|| stage.picture(framing, &times))?;
     Ok(Some(
         picture.to_svg(theme(args, link), scale_to_fit(picture.size(), args.width, args.height)),

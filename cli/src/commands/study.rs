@@ -125,7 +125,7 @@ pub(super) fn run_seed(
     (answers, Some(run_only_caveats(design.plan(), &summary.caveats)))
 }
 
-/// Runs the jobs of `lint` or `report` in parallel. Their very first job is the baseline, whose caveats go into `baseline_caveats`.
+/// Runs the jobs of `lint` in parallel. Their very first job is the baseline, whose caveats go into `baseline_caveats`.
 pub(super) fn run_jobs(
     jobs: &[Job],
     progress: &Progress,

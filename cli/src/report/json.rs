@@ -93,25 +93,27 @@ pub(crate) fn run_json(report: &Report) -> RunJson<'_> {
     }
 }
 
+/// One harm of an incident.
+pub(crate) fn harm_json(harm: &MeasuredHarm) -> Value {
+    let mut fields = json!({ "harm": harm.damage, "metric": harm.metric });
+    match &harm.victim {
+        Victim::Requests(name) => fields["request_type"] = json!(name),
+        Victim::Topic(name) => fields["topic"] = json!(name),
+        Victim::AsyncCalls(from, to) => fields["call"] = json!(format!("{from}->{to}")),
+        Victim::Other => {}
+    }
+    if harm.damage != Damage::Slow {
+        fields["count"] = harm.count.into();
+    }
+    if let Some([value, usual]) = harm.values {
+        fields["value"] = value.into();
+        fields["usual"] = usual.into();
+        fields["sent"] = json!([harm.from, harm.until]);
+    }
+    fields
+}
+
 fn impact_json(impact: &Impact) -> Value {
-    let harm_json = |harm: &MeasuredHarm| {
-        let mut fields = json!({ "harm": harm.damage, "metric": harm.metric });
-        match &harm.victim {
-            Victim::Requests(name) => fields["request_type"] = json!(name),
-            Victim::Topic(name) => fields["topic"] = json!(name),
-            Victim::AsyncCalls(from, to) => fields["call"] = json!(format!("{from}->{to}")),
-            Victim::Other => {}
-        }
-        if harm.damage != Damage::Slow {
-            fields["count"] = harm.count.into();
-        }
-        if let Some([value, usual]) = harm.values {
-            fields["value"] = value.into();
-            fields["usual"] = usual.into();
-            fields["sent"] = json!([harm.from, harm.until]);
-        }
-        fields
-    };
     json!({
         "text": impact.text.to_string(),
         "incidents": impact.incidents,

@@ -7,16 +7,15 @@ mod outcomes;
 mod tables;
 mod text;
 
-pub(crate) use json::run_json;
+pub(crate) use json::{harm_json, run_json};
 pub(crate) use judged::{check_result_json, counted, format_check_result};
 pub(crate) use junit::junit_xml;
 pub(crate) use tables::format_tables;
-pub(crate) use text::{failed_slos_text, text_report};
+pub(crate) use text::{failed_slos_text, text_report, write_answer};
 
 use std::fmt::Write as _;
 
 use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis};
-use netsplit_analysis::diagnosis::fix::words::Fix;
 use netsplit_analysis::diagnosis::review::Impact;
 use netsplit_base::summary::Summary;
 use netsplit_engine::recording::Digest;
@@ -69,8 +68,9 @@ impl Report {
 }
 
 /// The flags that apply a fix, quoted for a shell.
-fn set_flags(fix: &Fix) -> String {
-    let flags = fix.set.iter().map(|setting| format!("--set '{}'", setting.replace('\'', r"'\''")));
+pub(crate) fn set_flags(settings: &[String]) -> String {
+    let flags =
+        settings.iter().map(|setting| format!("--set '{}'", setting.replace('\'', r"'\''")));
     flags.collect::<Vec<_>>().join(" ")
 }
 
@@ -78,7 +78,7 @@ fn set_flags(fix: &Fix) -> String {
 fn answer_lines(answer: &Answer) -> Vec<String> {
     let parts = answer.parts().into_iter().map(|(label, text)| format!("{label}: {text}"));
     let stop_note = answer.stopped_early.then(|| STOPPED_EARLY.to_owned());
-    parts.chain(answer.remedy.change().map(set_flags)).chain(stop_note).collect()
+    parts.chain(answer.remedy.change().map(|fix| set_flags(&fix.set))).chain(stop_note).collect()
 }
 
 /// The run as a one-page Markdown report.

@@ -215,7 +215,7 @@ fn write_slo<'a>(
     out.paragraph("  ", Tone::of(slo.holds), &format!("{}  ", outcome_word(slo.holds)), &text);
 }
 
-fn write_answer(out: &mut Terminal, answer: &Answer) {
+pub(crate) fn write_answer(out: &mut Terminal, answer: &Answer) {
     const INDENT: &str = "    ";
     let parts = answer.parts();
     if parts.is_empty() && !answer.stopped_early {
@@ -231,7 +231,7 @@ fn write_answer(out: &mut Terminal, answer: &Answer) {
         out.paragraph(INDENT, Tone::Strong, &label, &text.unbreakable());
     }
     if let Some(fix) = answer.remedy.change().filter(|fix| !fix.set.is_empty()) {
-        out.unwrapped_line(&format!("{INDENT}{:9}{}", "", super::set_flags(fix)));
+        out.unwrapped_line(&format!("{INDENT}{:9}{}", "", super::set_flags(&fix.set)));
     }
     if answer.stopped_early {
         out.paragraph(INDENT, Tone::Plain, "", super::STOPPED_EARLY);

@@ -393,7 +393,7 @@ fn a_declared_retry_of_a_traced_insert_may_write_twice() {
         let model = run_with_stdin(&["model", "-"], traces.to_string().as_bytes()).json();
         let retry = "--set calls.app->postgresql.retry.attempts=3";
         let report = run_on_scenario(&model, "report --set duration=6s").stdout;
-        assert!(!is_flagged || !report.contains("attempts"), "{report}");
+        assert!(!is_flagged || !report.contains("app->postgresql.retry"), "{report}");
         let output = run_on_scenario(&model, &format!("lint --seeds 0 {retry}"));
         assert_eq!(output.stdout.contains("[retry-twice]"), is_flagged, "{}", output.stdout);
     }

@@ -1,4 +1,4 @@
-//! Tests of the commands that give design advice: `guide`, `new`, `lint` and `report`.
+//! Tests of the commands that give design advice: `guide`, `new` and `lint`.
 
 use serde_json::json;
 
@@ -80,28 +80,6 @@ fn lint_reports_the_measured_benefit_of_a_fix() {
         run_with_stdin(&["lint", "-", "--seeds", "0"], overloaded_design.as_bytes()).stdout;
     assert!(!unmeasured_output.contains("As configured: "), "{unmeasured_output}");
     assert_eq!(run_with_stdin(&["lint", "-", "--seeds", "-1"], b"{}").exit_code, 2);
-}
-
-#[test]
-fn report_fails_only_on_the_selected_harm() {
-    let mut scenario = json!({
-        "v": 1, "duration": "7s",
-        "nodes": {
-            "users": { "kind": "client" },
-            "app": { "kind": "service", "concurrency": 1, "handlers": { "any": [{ "work": "5ms" }] } },
-        },
-        "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s" } },
-        "objectives": [{ "want": "p99 <= 1s" }],
-    });
-    let exit_code = |scenario: &serde_json::Value, flag| {
-        run_with_stdin(&["report", flag, "-", "--fixes", "0"], scenario.to_string().as_bytes())
-            .exit_code
-    };
-    let passing_flag = "--fail-on-harm=slow-dependency,bottleneck";
-    let flags = ["--json", "--fail-on-harm", passing_flag, "--fail-on-harm=all"];
-    assert_eq!(flags.map(|flag| exit_code(&scenario, flag)), [0, 1, 0, 2]);
-    scenario["nodes"]["idle"] = json!({ "kind": "service" });
-    assert_eq!(exit_code(&scenario, passing_flag), 3);
 }
 
 #[test]

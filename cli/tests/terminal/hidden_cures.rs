@@ -168,11 +168,10 @@ fn a_cause_awaits_no_election_that_does_not_happen() {
 
 #[test]
 fn a_store_that_fails_over_is_no_single_point_of_failure() {
-    let report = run_with_stdin(&["report", "-", "--fixes", "0"], RAFT.as_bytes()).stdout;
-    assert!(report.contains("Degradation: The leader of db crashes"), "{report}");
-    let mut single_points = report.lines().filter(|line| line.contains("Single point of failure"));
-    assert!(single_points.next().is_some_and(|line| line.ends_with("api crashes")), "{report}");
-    assert_eq!(single_points.next(), None);
+    let report = run_with_stdin(&["report", "-", "--fixes", "0", "--json"], RAFT.as_bytes()).json();
+    let crashes = report["cells"].as_array().unwrap().iter().filter(|it| it["failure"] == "crash");
+    let kinds: Vec<_> = crashes.map(|it| [&it["part"], &it["weakness"]]).collect();
+    assert_eq!(kinds, [["api", "single-point-of-failure"], ["db", "degradation"]]);
 }
 
 const CACHED: &str = "

@@ -177,11 +177,11 @@ fn a_failed_slo_comes_first_with_its_cause_and_fix() {
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
     assert!(output.stdout.contains("), but does not pass 2 checks."), "{}", output.stdout);
     for part in [
-        "slos.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
+        "  failed  \"availability >= 95%\" failed on 2 of 2 seeds",
         "Trigger: App 2 is down",
         "Calls from Load balancer to App are not retried, so requests fail.",
-        "Fix: Retry calls from Load balancer to App",
-        "passes on 2 of 2 seeds instead of 0",
+        "Fix:     Retry calls from Load balancer to App",
+        "passes on 2 of 2 seeds",
     ] {
         assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
@@ -219,7 +219,7 @@ fn durations_in_advice_are_rounded() {
     let mut design = small_scenario();
     design["duration"] = json!("7666666667ns");
     let output = run_lint(&design.to_string()).stdout;
-    assert!(output.contains(" for 1.67 s: "), "{output}");
+    assert!(output.contains(" hangs for 3 s: "), "{output}");
 }
 
 #[test]

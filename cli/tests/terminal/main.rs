@@ -47,4 +47,5 @@ mod shared_data;
 mod unused_settings;
 mod validate;
 mod warnings;
+mod weak_points;
 mod workloads;

@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::json;
 
 use crate::doc_pages::pages;
-use crate::harness::{netsplit, run_with_stdin, scenario_with_value, write_temp_file};
+use crate::harness::{netsplit, run_with_stdin, write_temp_file};
 
 #[test]
 fn every_format_reads_the_outcome_of_the_further_seeds() {
@@ -36,25 +36,6 @@ fn every_format_reads_the_outcome_of_the_further_seeds() {
     for text in [output.stdout, junit, markdown, picture] {
         assert!(text.contains(&format!("fails on seed {seed}")), "{text}");
     }
-}
-
-#[test]
-fn report_gives_the_cost_of_each_finding() {
-    let scenario = scenario_with_value("/duration", json!("10s"));
-    let report = |flags: &[&str]| {
-        run_with_stdin(&[&["report", "-", "--fixes", "0"], flags].concat(), scenario.as_bytes())
-    };
-    let json = report(&["--json"]).json();
-    let findings = json["findings"].as_array().unwrap();
-    assert!(!findings.is_empty());
-    for finding in findings {
-        assert_eq!(finding["incident"]["slo"], "availability >= 99%");
-    }
-    // One of two replicas is down for a third of the 9 s that are measured.
-    let outage_seconds = findings[0]["incident"]["outage_seconds"].as_f64().unwrap();
-    assert!((1.2..1.8).contains(&outage_seconds), "{outage_seconds}");
-    let text = report(&[]).stdout;
-    assert!(text.contains("such incidents a year"), "{text}");
 }
 
 #[test]

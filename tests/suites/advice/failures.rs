@@ -17,7 +17,7 @@ fn first_failure(document: &Document) -> Failure {
 /// Asserts that the cure mentions `remedy` and makes every SLO pass. Reruns the scenario instead of trusting lint's measurement.
 fn assert_fix_passes_slos(document: &Document, failure: &Failure, remedy: &str) {
     let Some(cure) = &failure.cure else {
-        panic!("no cure for {:?}: {:?}", failure.causes, failure.no_cure);
+        panic!("no cure for {:?}: {:?}", failure.causes(), failure.no_cure);
     };
     assert!(cure.advice.remedy.contains(remedy), "{}", cure.advice.remedy);
     assert!(cure.advice.lab.is_empty() || presets::find(cure.advice.lab).is_some());
@@ -46,7 +46,7 @@ fn common_failures_get_their_cause_and_a_fix() {
             "{}",
             case["name"]
         );
-        let causes = format!("{:?} {:?}", failure.trigger, failure.causes);
+        let causes = format!("{:?} {:?}", failure.trigger(), failure.causes());
         for cause in case["causes"].as_array().expect("a list") {
             assert!(causes.contains(cause.as_str().expect("text")), "{}: {causes}", case["name"]);
         }
@@ -65,7 +65,7 @@ fn a_fault_that_does_not_matter_is_not_blamed() {
         { "name": "hiccup", "fault": "slow", "at": "2s", "lasts": "1s", "target": "api/1", "factor": 2 },
         { "name": "outage", "fault": "crash", "at": "4s", "target": "search/1" },
     ] })));
-    let trigger = failure.trigger.expect("a trigger");
+    let trigger = failure.trigger().expect("a trigger");
     assert!(trigger.contains("search/1 is down") && !trigger.contains("api/1"), "{trigger}");
 }
 
@@ -76,7 +76,7 @@ fn an_objective_with_nothing_to_measure_is_inconclusive() {
         "objectives": [{ "want": "p99_success <= 1s" }],
     })));
     assert_eq!((failure.rule, failure.holds), ("inconclusive", CheckOutcome::Undecided));
-    assert!(failure.causes.join("\n").contains("bad request"), "{:?}", failure.causes);
+    assert!(failure.causes().join("\n").contains("bad request"), "{:?}", failure.causes());
 }
 
 #[test]

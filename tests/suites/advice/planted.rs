@@ -1,54 +1,55 @@
-//! Checks the stress test against random healthy designs. Each has one planted weakness, which must rank first.
-//!
-//! By default, the test samples one design per kind of weakness. With `--full`, it checks 100 designs.
+//! Plants one weakness in each of 20 random sound designs. The table must rank it first, and its first change must remove it.
 
-use netsplit_analysis::guidance::Weakness;
+use netsplit_analysis::weak_points::{Cell, Part, State, Survey, Table};
+use netsplit_scenario::editing;
+use netsplit_session::weak_points::assignments;
 use serde_json::{Value, json};
 
-use super::stress::with_report;
-use crate::sample::{Sample, property_test};
+use super::weak_points::{cells, proposed, survey};
 
-/// Requests per second.
-const REQUEST_RATE: u64 = 60;
+const DESIGN_COUNT: u64 = 20;
 
-/// A design whose weakness is planted at the service `victim`.
+/// Plants a weakness at the node that it returns, whose failure then gives a cell this state.
+type Planter = fn(&mut Design) -> (&'static str, State);
+
+const PLANTERS: [Planter; 5] =
+    [missing_timeout, shared_pool, lone_instance, asynchronous_failover, retry_without_idempotency];
+
 struct Design {
     scenario: Value,
-    /// The service that calls the victim.
-    caller: String,
     rng_state: u64,
 }
 
-/// The expected weakness, its target, and the title prefix of the test that must not be reported as harmless.
-type ExpectedFinding = (Weakness, String, &'static str);
-
-const WEAKNESS_INJECTORS: [fn(&mut Design) -> ExpectedFinding; 8] = [
-    inject_single_instance,
-    inject_rare_endpoint,
-    inject_unresponsive_zone,
-    inject_slow_dependency,
-    inject_thread_bottleneck,
-    inject_cpu_bottleneck,
-    inject_pool_bottleneck,
-    inject_worker_bottleneck,
-];
-
 impl Design {
-    /// A tree of replicated services whose callers retry on another replica.
-    fn healthy(seed: u64) -> Self {
-        let scenario = json!({
-            "v": 1, "duration": "19s", "cool_down": "3s",
-            "nodes": { "users": { "kind": "client" } },
-            "requests": { "browse": { "does": "read", "share": 98 }, "pay": { "does": "read", "share": 2 } },
-            "workload": { "users": { "loop": "open", "to": "s0", "rate": format!("{REQUEST_RATE}/s"), "mix": { "requests": ["browse", "pay"] } } },
-            "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 800ms" }],
+    /// A gateway in front of replicated services and a store. Every call has a timeout, and every read is retried.
+    fn sound(seed: u64) -> Self {
+        let mut design = Self { scenario: Value::Null, rng_state: seed };
+        let rate = format!("{}/s", design.random_between(50, 80));
+        let timeout = format!("{}0ms", design.random_between(8, 12));
+        let read = json!({ "timeout": timeout, "retry": { "attempts": 2 } });
+        design.scenario = json!({
+            "v": 1, "duration": "12s",
+            "requests": {
+                "browse": { "weight": design.random_between(4, 6) },
+                "search": { "weight": design.random_between(3, 4) },
+                "save": { "weight": 2, "operation": "write" },
+            },
+            "nodes": {
+                "users": { "kind": "client" },
+                "gateway": { "kind": "service", "replicas": 3, "threads": 64, "handlers": {
+                    "browse": [{ "call": "catalog" }], "search": [{ "call": "index" }], "save": [{ "call": "db" }],
+                } },
+                "catalog": design.service(),
+                "index": design.service(),
+                "db": { "kind": "store", "replication": { "mode": "leader-follower", "replicas": 3, "acknowledge": "semi-sync", "timeout": "1s" } },
+            },
+            "calls": {
+                "users->gateway": { "timeout": "400ms", "retry": { "attempts": 2, "idempotent_only": true }, "outlier_detection": {} },
+                "gateway->catalog": read, "gateway->index": read, "gateway->db": { "timeout": "200ms" },
+            },
+            "workload": { "users": { "loop": "open", "to": "gateway", "rate": rate, "mix": { "requests": ["browse", "search", "save"] } } },
+            "slos": ["availability >= 90%"],
         });
-        let mut design = Self { scenario, caller: "users".to_owned(), rng_state: seed };
-        for index in 0..design.random_between(1, 4) {
-            design.add_service(&format!("s{index}"));
-            design.caller = format!("s{}", design.random_between(0, index));
-        }
-        design.add_service("victim");
         design
     }
 
@@ -61,138 +62,83 @@ impl Design {
         min + (self.rng_state >> 33) % (max - min + 1)
     }
 
-    fn add_service(&mut self, name: &str) {
-        let replicas = self.random_between(3, 4);
-        let work = format!("exp({}ms)", self.random_between(1, 4));
-        self.scenario["nodes"][name] = json!({
-            "kind": "service", "replicas": replicas, "concurrency": 100, "handlers": { "any": [{ "work": work }] },
-        });
-        self.scenario["calls"][format!("{}->{name}", self.caller)] =
-            json!({ "retry": { "attempts": 3 } });
-        if self.caller != "users" {
-            self.caller_steps().push(json!({ "call": name }));
-        }
+    fn service(&mut self) -> Value {
+        let work = format!("exp({}ms)", self.random_between(1, 2));
+        json!({ "kind": "service", "replicas": self.random_between(2, 3), "handlers": { "any": [{ "work": work }] } })
     }
 
-    fn caller_steps(&mut self) -> &mut Vec<Value> {
-        let steps = &mut self.scenario["nodes"][&self.caller]["handlers"]["any"];
-        steps.as_array_mut().expect("a handler is a list")
-    }
-
-    fn set_victim_field(&mut self, field: &str, value: Value) {
-        self.scenario["nodes"]["victim"][field] = value;
-    }
-
-    fn victim_route(&self) -> String {
-        format!("{}->victim", self.caller)
-    }
-
-    /// Sets the victim's work so that one server in each replica of `owner` saturates at 2.2 to 3.4 times the load.
-    fn saturate(&mut self, owner: &str) {
-        let servers = self.scenario["nodes"][owner]["replicas"].as_u64().expect("a count");
-        let work =
-            format!("{}us", servers * 10_000_000 / REQUEST_RATE / self.random_between(22, 34));
-        self.set_victim_field("handlers", json!({ "any": [{ "work": work }] }));
+    fn reader(&mut self) -> &'static str {
+        ["catalog", "index"][self.random_between(0, 1) as usize]
     }
 }
 
-fn inject_single_instance(design: &mut Design) -> ExpectedFinding {
-    design.set_victim_field("replicas", json!(1));
-    (Weakness::SinglePointOfFailure, "victim".to_owned(), "victim crashes")
+fn missing_timeout(design: &mut Design) -> (&'static str, State) {
+    let victim = design.reader();
+    design.scenario["calls"][format!("gateway->{victim}")] = json!({ "retry": { "attempts": 2 } });
+    design.scenario["nodes"]["gateway"]["threads"] = json!(4);
+    (victim, State::Spreads)
 }
 
-fn inject_rare_endpoint(design: &mut Design) -> ExpectedFinding {
-    let steps = json!(design.caller_steps());
-    design.caller_steps().pop();
-    design.scenario["nodes"][&design.caller]["handlers"]["pay"] = steps;
-    inject_single_instance(design)
+fn shared_pool(design: &mut Design) -> (&'static str, State) {
+    design.scenario["nodes"]["gateway"]["threads"] = json!(3);
+    design.scenario["nodes"]["partner"] =
+        json!({ "kind": "service", "external": true, "handlers": { "any": [{ "wait": "5ms" }] } });
+    design.scenario["nodes"]["gateway"]["handlers"]["search"] =
+        json!([{ "call": "index" }, { "call": "partner" }]);
+    design.scenario["calls"]["gateway->partner"] = json!({ "timeout": "2s" });
+    ("partner", State::Spreads)
 }
 
-fn inject_unresponsive_zone(design: &mut Design) -> ExpectedFinding {
-    // Retries would survive refused connections, but there is no timeout.
-    let nodes = design.scenario["nodes"].as_object_mut().expect("an object");
-    for (name, node) in nodes.iter_mut().filter(|(name, _)| *name != "users") {
-        node["zones"] = if name == "victim" {
-            json!(["home/d", "home/e", "home/d"])
-        } else {
-            json!(["home/a", "home/b", "home/c"])
-        };
-    }
-    let calls = design.scenario["calls"].as_object_mut().expect("an object");
-    for (_, call) in calls.iter_mut().filter(|(name, _)| !name.ends_with("victim")) {
-        call["timeout"] = json!("200ms");
-        call["eject"] = json!({ "failures": 1, "lasts": "30s", "most": "50%" });
-    }
-    (Weakness::Zone, "home/d".to_owned(), "Zone home/d")
+fn lone_instance(design: &mut Design) -> (&'static str, State) {
+    let victim = design.reader();
+    design.scenario["nodes"][victim]["replicas"] = json!(1);
+    (victim, State::Fails)
 }
 
-fn inject_slow_dependency(design: &mut Design) -> ExpectedFinding {
-    let work = format!("{}ms", design.random_between(90, 200));
-    design.set_victim_field("handlers", json!({ "any": [{ "work": work }] }));
-    (Weakness::SlowDependency, "victim".to_owned(), "victim is")
+fn asynchronous_failover(design: &mut Design) -> (&'static str, State) {
+    let lag = format!("{}00ms", design.random_between(2, 5));
+    let replication = &mut design.scenario["nodes"]["db"]["replication"];
+    (replication["acknowledge"], replication["lag"]) = (json!("async"), json!(lag));
+    ("db", State::LosesData)
 }
 
-fn inject_thread_bottleneck(design: &mut Design) -> ExpectedFinding {
-    design.set_victim_field("concurrency", json!(1));
-    design.saturate("victim");
-    (Weakness::Bottleneck, "victim".to_owned(), "The load")
+fn retry_without_idempotency(design: &mut Design) -> (&'static str, State) {
+    let work = format!("{}ms", design.random_between(15, 30));
+    design.scenario["nodes"]["ledger"] =
+        json!({ "kind": "service", "replicas": 3, "handlers": { "any": [{ "work": work }] } });
+    design.scenario["nodes"]["gateway"]["handlers"]["save"] =
+        json!([{ "call": "ledger" }, { "call": "db" }]);
+    design.scenario["calls"]["gateway->ledger"] =
+        json!({ "timeout": "100ms", "retry": { "attempts": 2 } });
+    ("ledger", State::HarmsData)
 }
 
-fn inject_cpu_bottleneck(design: &mut Design) -> ExpectedFinding {
-    design.set_victim_field("cpu", json!({ "cores": 1 }));
-    design.saturate("victim");
-    (Weakness::Bottleneck, "victim".to_owned(), "The load")
-}
-
-fn inject_pool_bottleneck(design: &mut Design) -> ExpectedFinding {
-    let route = design.victim_route();
-    design.scenario["calls"][&route]["connections"] = json!({ "size": 1, "pause": "10ms" });
-    design.saturate(&design.caller.clone());
-    (Weakness::Bottleneck, route, "The load")
-}
-
-fn inject_worker_bottleneck(design: &mut Design) -> ExpectedFinding {
-    design.caller_steps().pop();
-    design.caller_steps().push(json!({ "publish": "jobs", "to": "bus" }));
-    design.scenario["nodes"]["bus"] = json!({
-        "kind": "broker", "replicated": { "heartbeat": "50ms", "lag": "200ms", "timeout": "200ms" },
-        "topics": { "jobs": { "to": ["victim"], "delivery": "queue", "parallel": 64, "deliveries": 20, "pause": "10ms" } },
+/// Whether the first finding of a design is its weakness, and whether its first change removes that.
+fn outcome(seed: u64) -> [bool; 2] {
+    let mut design = Design::sound(seed);
+    let (node, state) = PLANTERS[seed as usize % PLANTERS.len()](&mut design);
+    let shows_weakness = |cell: &Cell| {
+        let is_minor = cell.state == State::Fails && cell.share < 0.1;
+        cell.incident.key.part == Part::Node(node.to_owned()) && cell.state == state && !is_minor
+    };
+    let planted = survey(design.scenario);
+    let found = cells(&planted);
+    let worst = Table::new(&found).worst().expect("a harm");
+    let change = proposed(&planted, &found, 1).pop();
+    println!("{seed} {node}: {} {:?}", worst.statement, change.as_ref().map(|it| &it.set));
+    let is_removed = change.is_some_and(|change| {
+        let mut changed = planted.design().clone();
+        editing::change(&mut changed, &assignments(&change.set)).expect("the change applies");
+        !cells(&Survey::new(&changed, 1).expect("it runs")).iter().any(shows_weakness)
     });
-    let route = design.victim_route();
-    let calls = design.scenario["calls"].as_object_mut().expect("an object");
-    calls.remove(&route);
-    let retry = json!({ "retry": { "attempts": 10, "backoff": "exponential", "base": "20ms", "cap": "100ms" } });
-    calls.insert(format!("{}->bus", design.caller), retry);
-    inject_thread_bottleneck(design)
+    [shows_weakness(worst), is_removed]
 }
 
-fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
-    let design_count = if netsplit_tests::is_full() { 100 } else { WEAKNESS_INJECTORS.len() };
-    let mut misranked_designs = Vec::new();
-    for (seed, plant) in
-        sample.select((0..).zip(WEAKNESS_INJECTORS.iter().cycle().take(design_count)))
-    {
-        let mut design = Design::healthy(seed);
-        let (weakness, target, title) = plant(&mut design);
-        with_report(design.scenario, |report, simulator| {
-            assert!(
-                !report.survived.iter().any(|survived| survived.starts_with(title)),
-                "design {seed}"
-            );
-            let top_finding = &report.findings[0];
-            if (top_finding.weakness, &top_finding.target) != (weakness, &target) {
-                misranked_designs.push(format!(
-                    "design {seed}: {}: {:?}",
-                    top_finding.title, top_finding.evidence
-                ));
-            } else if weakness == Weakness::Bottleneck {
-                let (fix, _) = top_finding.fix(simulator).expect("more capacity helps");
-                let (path, _) = &fix.advice.fix[0];
-                assert!(path.contains(&format!(".{target}.")), "design {seed}: {path}");
-            }
-        });
-    }
-    println!("ranked first: {} of {design_count}", design_count - misranked_designs.len());
-    assert!(20 * misranked_designs.len() <= design_count, "{misranked_designs:#?}");
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_planted_weakness_ranks_first_and_the_first_change_removes_it() {
+    let outcomes: Vec<_> = (0..DESIGN_COUNT).map(outcome).collect();
+    let [first, removed] = [0, 1].map(|index| outcomes.iter().filter(|it| it[index]).count());
+    println!("ranked first: {first}, removed: {removed}, of {DESIGN_COUNT}");
+    assert!(first >= 18 && removed >= 15, "{outcomes:?}");
 }
-property_test!(a_planted_weakness_ranks_first_and_is_never_harmless);

@@ -10,12 +10,14 @@ use netsplit_analysis::guidance::guide::{self, Answers};
 use netsplit_analysis::guidance::{
     Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator, advisor,
 };
+use netsplit_analysis::weak_points::{self, DEFAULT_CHANGES, Survey};
 use netsplit_base::params::{Field, Issue, Issues};
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::sentence::{Mention, Sentence, TextSpan};
 use netsplit_session::session::checks::checks;
+use netsplit_session::weak_points::ProposedChange;
 use serde_json::{Value, json};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -138,6 +140,34 @@ pub fn find_fixes(
     to_json_result(Document::parse(scenario).and_then(offer))
 }
 
+/// The changes that clear most weak points, as a list of [`ProposedChange`]. `on_run` is called as the search goes on.
+///
+/// # Errors
+/// If the scenario is invalid.
+#[wasm_bindgen(js_name = findChanges, skip_typescript)]
+pub fn find_changes(scenario: &str, seed: u32, on_run: &Function) -> Result<String, String> {
+    let on_run = || drop(on_run.call0(&JsValue::NULL));
+    let propose = |survey: Survey| {
+        let cells = survey.incidents().iter().map(|incident| survey.cell(incident));
+        let cells: Vec<_> = cells.inspect(|_| on_run()).collect();
+        let in_turn =
+            |count, job: &(dyn Fn(usize) + Sync)| (0..count).map(job).for_each(|()| on_run());
+        let changes =
+            weak_points::changes(&survey, &cells, &survey.load(), DEFAULT_CHANGES, &in_turn);
+        let changes = changes.iter().map(|change| ProposedChange {
+            text: page_text(&change.text),
+            gain: page_text(&change.gain),
+            cost: change
+                .cost
+                .as_ref()
+                .map_or_else(|| "Nothing gets clearly worse.".to_owned(), page_text),
+            set: change.set.clone(),
+        });
+        json!(changes.collect::<Vec<_>>())
+    };
+    to_json_result(Document::parse(scenario).and_then(|it| Survey::new(&it, seed)).map(propose))
+}
+
 /// A sentence as text that a link can carry. A name that may run from right to left is isolated, so that it cannot reorder its neighbours.
 fn page_text(sentence: &Sentence) -> String {
     let text = |span: TextSpan| match span.mention {
@@ -189,12 +219,13 @@ pub fn worth(scenario: &str, is_lab: bool, index: usize) -> Result<String, Strin
 }
 
 fn failure_json(document: &Document, failure: Failure) -> Value {
+    let (trigger, causes) = (failure.trigger(), failure.causes());
     let change = failure.cure.or(failure.mitigation);
     json!({
         "path": failure.path,
         "problem": failure.problem,
-        "trigger": failure.trigger,
-        "causes": failure.causes,
+        "trigger": trigger,
+        "causes": causes,
         "noCure": failure.no_cure,
         "change": change.map(|change| assessment_json(document, change)),
     })

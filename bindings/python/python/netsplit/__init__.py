@@ -7,7 +7,7 @@ command's flags, and `None` selects the command's default.
 from ._commands import check, compare, lint, model, optimize, report, run
 from ._invoke import NetsplitWarning, Source
 from ._native import ENGINE, VERSION, Error, InputError, InternalError
-from ._results import Check, Model, Optimization, Rows, Run, StressReport, Svg
+from ._results import Check, Model, Optimization, Rows, Run, Svg, WeakPoints
 from ._sweep import sweep
 from ._workers import VersionError
 
@@ -25,9 +25,9 @@ __all__ = [
     "Rows",
     "Run",
     "Source",
-    "StressReport",
     "Svg",
     "VersionError",
+    "WeakPoints",
     "check",
     "compare",
     "lint",

@@ -1,12 +1,13 @@
 """The commands that are a single invocation of the CLI."""
 
 import json
+import os
 from collections.abc import Iterable
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from ._invoke import Grid, Records, Settings, Source, grid, invoke, settings, text, warn
-from ._results import Check, Model, Optimization, Rows, Run, StressReport, Svg
+from ._results import Check, Model, Optimization, Rows, Run, Svg, WeakPoints
 
 
 def run(
@@ -114,13 +115,16 @@ def report(
     set: Settings | None = None,
     fixes: int | None = None,
     fail_on_harm: bool | str | Iterable[str] = True,
+    baseline: str | os.PathLike[str] | None = None,
+    verbose: bool = False,
     base: str | None = None,
     max_memory: str | None = None,
     max_events: int | None = None,
-) -> StressReport:
-    """Crash and slow down each node, fail each zone and raise the load, and rank the experiments that did harm.
+) -> WeakPoints:
+    """Let each part crash, hang and slow down, raise the load, and propose the changes that clear most harm.
 
-    `fail_on_harm` selects the kinds of finding that make `passed` false, such as `["zone", "bottleneck"]`.
+    `fail_on_harm` selects the kinds of harm that make `passed` false, such as `["zone", "spreads"]`.
+    With `baseline`, a file with an earlier result as JSON, only harm that has grown does.
     """
     kinds = fail_on_harm if isinstance(fail_on_harm, bool | str) else ",".join(fail_on_harm)
     captured = invoke(
@@ -130,12 +134,14 @@ def report(
         set=settings(set),
         fixes=fixes,
         fail_on_harm=kinds or None,
+        baseline=baseline and os.fspath(baseline),
+        verbose=verbose or None,
         base=base,
         max_memory=max_memory,
         max_events=max_events,
     )
-    result = StressReport(captured)
-    warn([*captured.notes, *result["assumptions"]])
+    result = WeakPoints(captured)
+    warn([*captured.notes, *(caveat["text"] for caveat in result["caveats"] if caveat["code"] == "assumption")])
     return result
 
 

@@ -110,11 +110,11 @@ class Check(_Report):
     """The output of `netsplit check --json`."""
 
 
-class StressReport(_Report):
-    """The output of `netsplit report --json`. Its main table has a row for each finding."""
+class WeakPoints(_Report):
+    """The output of `netsplit report --json`. Its main table has a row for each cell."""
 
     def _main_table(self) -> Any:
-        return self["findings"]
+        return self["cells"]
 
 
 class Optimization(_Report):

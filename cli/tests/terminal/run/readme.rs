@@ -13,12 +13,13 @@ use crate::harness::{netsplit, netsplit_command};
 const TUTORIAL: &str = "docs/tutorial.md";
 
 /// Options that speed up slow commands, as (command, option, value). Each is appended unless the example already sets it.
-const SPEEDUP_OPTIONS: [(&str, &str, &str); 8] = [
+const SPEEDUP_OPTIONS: [(&str, &str, &str); 9] = [
     ("claims", "--seeds", "1"),
     ("compare", "--seeds", "2"),
     ("inevitable", "--lucks", "2"),
     ("inevitable", "--moments", "2"),
     ("lint", "--seeds", "2"),
+    ("report", "--fixes", "0"),
     ("search", "--runs", "2"),
     ("sweep", "--seeds", "1"),
     ("validate", "--only", "Commit by 2 participants"),
@@ -34,9 +35,11 @@ fn create_page_folder(page: &Page) -> PathBuf {
     fs::create_dir_all(&folder).expect("the folder of the tests is writable");
     let history = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n\
         {:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value 1}\n";
-    for (file, text) in
-        [("history.edn", history), ("measured.csv", "12\n15\n9\n31\n14\n11\n18\n52\n13\n10\n")]
-    {
+    for (file, text) in [
+        ("history.edn", history),
+        ("parcels.yaml", include_str!("../../../../static/examples/parcels.yaml")),
+        ("measured.csv", "12\n15\n9\n31\n14\n11\n18\n52\n13\n10\n"),
+    ] {
         fs::write(folder.join(file), text).expect("the folder is writable");
     }
     folder

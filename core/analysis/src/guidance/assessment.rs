@@ -10,6 +10,7 @@ use super::advisor::{self, Advice};
 use super::difference::{Difference, FixTrial};
 use super::regressions::{MeasuredEffect, RegressionSeverity};
 use super::simulator::Simulator;
+use crate::weak_points::worsens_cell;
 
 /// The rating of a proposed change, from simulating the scenario with and without it. Variants are ordered from best to worst.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
@@ -159,8 +160,17 @@ fn measure_fix(
         return Ok(assessment);
     };
     let mut under_fault = run_trial(with_fault, advice, simulator)?;
-    // The injected fault is hypothetical, and many fixes are meant to shed load during a fault, so only a net regression counts against the fix.
-    if under_fault.rating == Rating::Harmful {
+    // Many fixes are meant to shed load during a fault, so the table of weak points decides whether a net regression counts.
+    let is_trade = under_fault.rating == Rating::Harmful && {
+        let (key, fixed) = (advice.exposing_cell.as_ref(), advice.mend(document)?);
+        key.and_then(|key| worsens_cell([document, &fixed], key)) == Some(false)
+    };
+    if is_trade {
+        under_fault.benefit = 0.0;
+        if under_fault.trials.iter().any(|(_, difference)| !difference.better.is_empty()) {
+            assessment.rating = Rating::Protects;
+        }
+    } else if under_fault.rating == Rating::Harmful {
         assessment.rating = Rating::Harmful;
         assessment.warning =
             under_fault.warning.map(|reason| format!("under an injected fault, {reason}"));

@@ -3,16 +3,15 @@
 //! [`crate::judge`] decides which differences are significant.
 
 use netsplit_base::params::Issues;
-use netsplit_base::time::Span;
-use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::sentence::Quantity;
+use netsplit_scenario::{runner, sentence};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
 
 use super::advisor::Advice;
 use super::regressions::MeasuredEffect;
-use crate::experiment::seeds::Design;
+use crate::weak_points::{incident_of, without_incidents};
 
 /// A design before and after a fix, optionally with the same fault added to both.
 #[derive(Clone, Debug)]
@@ -20,7 +19,6 @@ pub struct FixTrial {
     fault_description: Option<String>,
     /// The scenario before the fix (index 0) and after it (index 1).
     pub scenarios: [Document; 2],
-    designs: [Design; 2],
 }
 
 /// The metrics that a fix improves or worsens, from simulating the scenario with and without the fix.
@@ -44,11 +42,10 @@ pub fn affordable_seeds(plan: &Plan, events: f64) -> u32 {
 
 impl FixTrial {
     fn new(scenarios: [Document; 2]) -> Result<Self, Issues> {
-        Ok(Self {
-            fault_description: None,
-            designs: [Design::new(&scenarios[0])?, Design::new(&scenarios[1])?],
-            scenarios,
-        })
+        for scenario in &scenarios {
+            runner::plan(scenario)?;
+        }
+        Ok(Self { fault_description: None, scenarios })
     }
 
     /// Creates a trial of the scenario without and with the advised fix.
@@ -56,22 +53,19 @@ impl FixTrial {
         Self::new([document.clone(), advice.mend(document)?])
     }
 
-    /// Returns a copy of this trial with the fault that exposes the mistake, lasting a quarter of the measurement window. `None` if there is no such
-    /// fault.
+    /// This trial under the incident of the table of weak points that exposes the mistake; `None` if there is none.
     pub(super) fn with_fault(&self, advice: &Advice) -> Option<Self> {
-        let (from, to) = self.designs[0].plan().window;
-        let duration = to.since(from).scaled(0.25);
-        let mut fault = advice.exposing_fault.as_object()?.clone();
-        fault.insert("at".to_owned(), json!(Span((from + duration).0).to_string()));
-        fault.insert("lasts".to_owned(), json!(duration.to_string()));
-        let mut scenarios = self.scenarios.clone();
-        for scenario in &mut scenarios {
-            scenario.intervene(Value::Object(fault.clone()));
-        }
-        let mut trial = Self::new(scenarios).ok()?;
-        let fault = trial.designs[0].plan().faults.last()?;
-        let duration = Unit::Seconds.print(duration.as_secs());
-        trial.fault_description = Some(format!("{} for {duration}", fault.label));
+        let key = advice.exposing_cell.as_ref()?;
+        let [before, after] = self.scenarios.each_ref().map(|it| without_incidents(it).ok());
+        let designs = [before?, after?];
+        // The incident also outlasts a timer that the fix adds.
+        let incidents = designs.iter().filter_map(|design| incident_of(design, key));
+        let timing = incidents.map(|it| it.timing).max_by_key(|timing| timing.length)?;
+        let mut incident = incident_of(&designs[0], key)?;
+        incident.timing = timing;
+        let mut trial = Self::new(designs.map(|design| incident.scenario(&design))).ok()?;
+        let length = Quantity::exact(incident.timing.length);
+        trial.fault_description = Some(sentence![incident.condition(), "for", length].clause());
         Some(trial)
     }
 

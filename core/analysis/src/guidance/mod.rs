@@ -13,7 +13,6 @@ mod measurements;
 mod needs;
 pub(crate) mod regressions;
 pub(crate) mod simulator;
-pub(crate) mod stress;
 
 pub use crate::diagnosis::failure::{Failure, diagnose};
 pub use assessment::{Assessment, Rating, assess, ranked};
@@ -21,6 +20,3 @@ pub use design::design;
 pub use difference::{Difference, FixTrial, affordable_seeds};
 pub use fix::{FixReport, fix};
 pub use simulator::{Job, Simulator};
-pub use stress::experiments::without_incidents;
-pub use stress::finding::finding_cause;
-pub use stress::{Finding, NotTested, StressReport, Weakness, stress_test};

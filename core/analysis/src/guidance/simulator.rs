@@ -75,14 +75,6 @@ impl Run {
         }
     }
 
-    /// The text and result of each SLO, treating any assumed capacity as correct.
-    pub(super) fn slo_outcomes(&self) -> impl Iterator<Item = (&str, CheckOutcome)> {
-        self.objectives.iter().enumerate().map(|(index, slo)| {
-            let is_met = self.unconfirmed_slos.contains(&index);
-            (&*slo.want, if is_met { CheckOutcome::Yes } else { slo.holds })
-        })
-    }
-
     /// The harms that users care about, by request type and topic.
     pub(crate) fn harms(&self) -> &HarmList {
         &self.measurements.harms
@@ -115,16 +107,14 @@ impl Job {
         let facts = EvaluationContext::new(&self.plan, &recording);
         skip_fault_free_run(&facts);
         let summary = evaluate(&facts);
-        self.measurements
-            .get_or_init(|| Arc::new(Measurements::of(&self.plan, &recording, &summary)));
+        self.measurements.get_or_init(|| Arc::new(Measurements::of(&self.plan, &recording)));
         summary
     }
 
     /// Like [`Self::run`], but also diagnoses the run, so that its caveats include those about unset defaults.
     pub fn run_diagnosed(&self) -> Summary {
         let run = experiment::diagnosis::diagnosed_run(&self.plan, self.seed);
-        self.measurements
-            .get_or_init(|| Arc::new(Measurements::of(&run.plan, &run.recording, &run.summary)));
+        self.measurements.get_or_init(|| Arc::new(Measurements::of(&run.plan, &run.recording)));
         run.summary
     }
 }
@@ -172,7 +162,7 @@ impl<'a> Simulator<'a> {
         run: &runner::Run,
         seed: u32,
     ) -> Sample {
-        let measurements = Arc::new(Measurements::of(&run.plan, &run.recording, &run.summary));
+        let measurements = Arc::new(Measurements::of(&run.plan, &run.recording));
         let known_run = Arc::new(Run::new(&run.plan, run.summary.clone(), seed, measurements));
         self.first_seed = seed;
         self.store.get_mut().insert_measured(&key_of(document, seed), Arc::clone(&known_run));

@@ -54,10 +54,26 @@ pub enum Weakness {
     Spreads,
 }
 
+impl Weakness {
+    /// Every kind.
+    pub const ALL: [Self; 7] = [
+        Self::SinglePointOfFailure,
+        Self::Degradation,
+        Self::Zone,
+        Self::SlowDependency,
+        Self::HardDependency,
+        Self::Bottleneck,
+        Self::Spreads,
+    ];
+}
+
 /// Orders cells. The greatest is the worst.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct Rank {
     pub(super) state: State,
+    /// The digits of a count of data. Smaller differences between such counts are chance.
+    magnitude: u32,
+    spreads: bool,
     /// The size of the harm within its state: a count of data, or a percentage of requests.
     pub(super) size: u32,
     /// True for a node. One machine fails more often than a zone.
@@ -71,6 +87,10 @@ pub struct CellHarm {
     pub harm: MeasuredHarm,
     /// True if the victim never uses the part.
     pub spreads: bool,
+    /// The victim's requests or events during the incident.
+    pub sent: f64,
+    /// The requests that fail, fall back or stall, also during the recovery, as a fraction of those.
+    pub share: f64,
 }
 
 /// What one incident does to a design.
@@ -92,6 +112,8 @@ pub struct Cell {
     pub harms: Vec<CellHarm>,
     /// The SLOs and guarantees that fail only with the incident.
     pub broken: Vec<String>,
+    /// Those among them that are about data.
+    pub(super) guarantees: Vec<String>,
     /// The fraction of the requests during the incident that fail or stall.
     pub share: f64,
     /// The indices of the clients whose requests suffer.
@@ -114,10 +136,17 @@ impl Cell {
             seed,
             state: State::NotTested,
             untested: Some(reason),
-            rank: Rank { state: State::NotTested, size: 0, is_node: true },
+            rank: Rank {
+                state: State::NotTested,
+                magnitude: 0,
+                spreads: false,
+                size: 0,
+                is_node: true,
+            },
             weakness: None,
             harms: Vec::new(),
             broken: Vec::new(),
+            guarantees: Vec::new(),
             share: 0.0,
             clients: Vec::new(),
             words: reason.words().to_owned(),
@@ -137,6 +166,11 @@ impl Cell {
         self.harms.iter().any(|harm| harm.spreads)
     }
 
+    /// True if a harm spreads, or reaches data. Every form of the table marks such a cell.
+    pub fn is_alarming(&self) -> bool {
+        self.state > State::Fails || self.spreads()
+    }
+
     /// True if the cell shows a weak point of this kind.
     pub fn has(&self, kind: Weakness) -> bool {
         self.weakness == Some(kind) || kind == Weakness::Spreads && self.spreads()
@@ -152,7 +186,8 @@ impl Incident {
             || kind == Weakness::Spreads
     }
 
-    fn usual_weakness(&self) -> Weakness {
+    /// The kind of weak point that its harm shows, unless the design survives it.
+    pub fn usual_weakness(&self) -> Weakness {
         match (&self.key.part, self.key.failure) {
             (_, FailureMode::Slow) => Weakness::SlowDependency,
             (Part::Zone(_) | Part::Region(_), _) => Weakness::Zone,
@@ -270,7 +305,11 @@ impl Evidence<'_> {
             }
         };
         let is_node = matches!(self.incident.key.part, Part::Node(_));
-        Rank { state, size: size.round() as u32, is_node }
+        let size = size.round() as u32;
+        let is_count = matches!(state, State::LosesData | State::HarmsData);
+        let magnitude = size.checked_ilog10().filter(|_| is_count).unwrap_or(0);
+        let spreads = self.sufferings.iter().any(|it| it.spreads);
+        Rank { state, magnitude, spreads, size, is_node }
     }
 
     pub(super) fn weakness(&self) -> Option<Weakness> {
@@ -294,6 +333,11 @@ impl Evidence<'_> {
         };
         let has_other_harm = !self.counts.is_empty() || !self.broken.is_empty();
         !(self.sufferings.iter().any(needs_repair) || is_alone && has_other_harm)
+    }
+
+    pub(super) fn guarantees(&self) -> Vec<String> {
+        let checks = self.broken.iter().filter(|check| check.state() > State::Fails);
+        checks.map(|check| check.name.clone()).collect()
     }
 
     /// The ids of the results whose cause is that of the main harm.

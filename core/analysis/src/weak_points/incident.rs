@@ -1,18 +1,18 @@
 //! The incidents of a design: each way in which each of its parts can fail.
 
 use netsplit_base::collections::SortedMap;
-use netsplit_base::params::Issues;
+use netsplit_base::params::{Field, Issues};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::scenario::only_instance::Instance;
 use netsplit_scenario::scenario::part_slider::{PartSlider, fault_values};
 use netsplit_scenario::scenario::{Document, FaultKind};
-use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::{Names, Sentence};
+use netsplit_scenario::{runner, sentence};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::timing::{Timers, Timing};
+use super::timing::{Timers, Timing, failover};
 use crate::distinct::distinct;
 use crate::guidance::simulator::without_lesson;
 
@@ -182,6 +182,31 @@ pub fn without_incidents(document: &Document) -> Result<Document, Issues> {
     Ok(design)
 }
 
+/// The incident of a cell, without running the design. The outage of a node with one instance is its crash.
+pub(crate) fn incident_of(design: &Document, key: &CellKey) -> Option<Incident> {
+    let Incidents { usual, total_outages } = Incidents::of_design(design);
+    let failure = if key.failure == FailureMode::Outage { FailureMode::Crash } else { key.failure };
+    let mut all = total_outages.into_iter().chain(usual);
+    all.find(|it| it.key.part == key.part && [key.failure, failure].contains(&it.key.failure))
+}
+
+/// The hangs of leaders that `design` sits out, but that `changed` answers with a failover.
+pub(super) fn brief_hangs(design: &Document, changed: &Document) -> Vec<Incident> {
+    let expanded = [design, changed].map(|it| it.scenario().map_or(Value::Null, |it| it.write()));
+    let brief = |hang: Incident| {
+        let [old, new] =
+            expanded.each_ref().map(|it| failover(&it["nodes"][hang.key.part.target()]));
+        let (old, new) = old.zip(new).filter(|(old, new)| new < old)?;
+        let length = Span::from_millis((new * 2).min((new + old).scaled(0.5)).as_millis() as u64);
+        Some(Incident { timing: Timing { length, ..hang.timing }, ..hang })
+    };
+    let hangs = Incidents::of_design(design)
+        .usual
+        .into_iter()
+        .filter(|it| it.key.failure == FailureMode::Hang);
+    hangs.filter_map(brief).collect()
+}
+
 /// The incidents of a design.
 #[derive(Default)]
 pub(super) struct Incidents {
@@ -191,6 +216,12 @@ pub(super) struct Incidents {
 }
 
 impl Incidents {
+    /// An invalid design has none.
+    fn of_design(design: &Document) -> Self {
+        let planned = runner::plan(design).ok().zip(design.scenario().ok());
+        planned.map(|(plan, scenario)| Self::of(&plan, &scenario.write())).unwrap_or_default()
+    }
+
     /// `expanded` is the scenario with its defaults.
     pub(super) fn of(plan: &Plan, expanded: &Value) -> Self {
         let timers = Timers { plan, expanded };
@@ -214,14 +245,16 @@ impl Incidents {
         let (shape, index) = (&timers.plan.shape, usize::from(node));
         let name = sentence![Names(&shape.topology).node(index)];
         let members = shape.topology.nodes[index].members() as usize;
+        let key = &shape.topology.nodes[index].name;
+        let has_leader = timers.plan.led_stores().any(|(store, _)| store.name == *key);
         let redundancy = match timers.plan.initial_processes(node).len().min(members) {
             0 | 1 => Redundancy::None,
-            _ if shape.traits[index].is_led => Redundancy::Followers,
+            _ if shape.traits[index].is_led || has_leader => Redundancy::Followers,
             _ => Redundancy::Replicas,
         };
         let timing = timers.timing(&[node]);
         let incident = |failure, suffix: &str| Incident {
-            key: CellKey { part: Part::Node(shape.topology.nodes[index].name.clone()), failure },
+            key: CellKey { part: Part::Node(key.clone()), failure },
             label: name.clause() + suffix,
             nodes: vec![node],
             timing,

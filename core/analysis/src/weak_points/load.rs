@@ -91,12 +91,12 @@ impl<'a> LoadTest<'a> {
         let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         let sample =
             Simulator::new(1, 0.0, &run_jobs).run_on_seed(&[design], self.survey.seed).pop()??;
-        let broken = self.broken_slos(&sample.runs[0], self.survey.calm());
+        let broken = Self::broken_slos(&sample.runs[0], self.survey.calm());
         (!sample.is_truncated()).then_some(Loaded { factor, sample, broken })
     }
 
     /// The SLOs that fail, or that the load has put in doubt. One that is inconclusive at any load, such as `recovers`, does not count.
-    fn broken_slos(&self, run: &Summary, calm: &Summary) -> Vec<String> {
+    fn broken_slos(run: &Summary, calm: &Summary) -> Vec<String> {
         let slos = run.objectives.iter().enumerate().filter(|(index, slo)| match slo.holds {
             CheckOutcome::Yes => false,
             CheckOutcome::No => true,
@@ -118,7 +118,7 @@ impl<'a> LoadTest<'a> {
         while check.advance(u32::MAX) == Progress::Running {}
         let mut settled = Summary::clone(first);
         check.findings().amend(&mut settled);
-        loaded.broken = self.broken_slos(&settled, self.survey.calm());
+        loaded.broken = Self::broken_slos(&settled, self.survey.calm());
         loaded.broken.retain(|slo| !settled.has_warning(slo, CaveatCode::SmallSample));
     }
 

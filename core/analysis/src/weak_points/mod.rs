@@ -13,13 +13,20 @@
 //! | `explanation` | traces the cause of one cell |
 //! | `load` | raises the load until an SLO fails |
 //! | `table` | lays out finished cells, without a run |
+//! | `comparison` | finds what is worse in a cell than before |
+//! | `retest` | runs the same incidents on a changed design |
+//! | `remedies`, `changes` | get proposals from the fix search, and choose those that clear most of the table |
 //!
 //! A [`Survey`] is shared between threads, or built once in each worker. Its cells and its load are independent calls, and keep no recording.
 
 mod cell;
+mod changes;
+mod comparison;
 mod explanation;
 mod incident;
 mod load;
+mod remedies;
+mod retest;
 mod suffering;
 mod survey;
 mod table;
@@ -29,9 +36,13 @@ mod usage;
 mod words;
 
 pub use cell::{Cell, CellHarm, Rank, State, Weakness};
+pub use changes::{Change, DEFAULT_CHANGES, Scheduler, changes};
+pub use comparison::{CellRecord, HarmRecord, Regression};
 pub use explanation::Explanation;
+pub(crate) use incident::incident_of;
 pub use incident::{CellKey, FailureMode, Incident, Part, without_incidents};
 pub use load::LoadLimit;
+pub(crate) use retest::{cost_in_rows, worsens_cell};
 pub use survey::Survey;
 pub use table::{Row, Table};
 pub use timing::Timing;

@@ -2,12 +2,13 @@
 
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
-use netsplit_scenario::evaluation::harm_list::{Flow, HarmList, Victim};
+use netsplit_scenario::evaluation::harm_list::{Flow, HarmList, Victim, Work};
 use netsplit_scenario::results::Damage;
 
 use super::cell::CellHarm;
 use super::timing::Timing;
 use crate::diagnosis::review::MeasuredHarm;
+use crate::distinct::distinct;
 
 /// A slow request stalls if it takes this many seconds, and this multiple of its usual p99 latency.
 const STALL_SECONDS: f64 = 1.0;
@@ -39,14 +40,55 @@ pub(super) struct Suffering<'a> {
     pub(super) brief_length: Option<f64>,
 }
 
+/// The latency in seconds from which a request stalls, if its p99 is `usual` without the incident.
+pub(super) fn stall_limit(usual: f64) -> f64 {
+    STALL_SECONDS.max(STALL_FACTOR * usual)
+}
+
+/// `None` for a harm that is only counted.
+fn fate(harm: &MeasuredHarm) -> Option<Fate> {
+    let [value, usual] = harm.values?;
+    Some(match (harm.damage, &harm.victim) {
+        (Damage::Failed, _) => Fate::Fails,
+        (Damage::Fallback, _) => Fate::FallsBack,
+        (_, Victim::Requests(_)) if value >= stall_limit(usual) => Fate::Stalls,
+        _ => Fate::Slows,
+    })
+}
+
+/// The work that is sent from the start of an incident to a time in seconds.
+fn sent_until(flow: &Flow, timing: Timing, until: f64) -> impl Iterator<Item = &Work> {
+    let period = Instant(timing.start.0)..Instant::from_secs(until);
+    flow.work.iter().filter(move |work| period.contains(&work.from))
+}
+
+impl CellHarm {
+    /// Measures how much of its victim's work a harm hits. `list` is of the run with the incident.
+    pub(super) fn new(harm: MeasuredHarm, spreads: bool, list: &HarmList, timing: Timing) -> Self {
+        let none = Flow::default();
+        let flow = list.flows.get(&harm.victim).unwrap_or(&none);
+        let [value, usual] = harm.values.unwrap_or_default();
+        let exposed = sent_until(flow, timing, harm.until);
+        let hit = match fate(&harm) {
+            Some(Fate::Fails | Fate::FallsBack) => (value - usual) * exposed.count() as f64,
+            Some(Fate::Stalls) => {
+                let limit = Span::from_secs(stall_limit(usual));
+                exposed.filter(|it| !it.has_failed && it.latency(list.end) >= limit).count() as f64
+            }
+            Some(Fate::Slows) | None => 0.0,
+        };
+        let sent = sent_until(flow, timing, timing.period().1).count().max(1) as f64;
+        Self { harm, spreads, sent, share: hit / sent }
+    }
+}
+
 impl<'a> Suffering<'a> {
     /// One entry for each victim of a failure, a fallback or a delay. The worst is first.
-    pub(super) fn list(harms: &'a [CellHarm], list: &HarmList, timing: Timing) -> Vec<Self> {
+    pub(super) fn list(harms: &'a [CellHarm], timing: Timing) -> Vec<Self> {
         let mut all = Vec::new();
-        for (victim, flow) in &list.flows {
-            let harms = harms.iter().filter(|it| it.harm.victim == *victim);
-            let mut fates: Vec<_> =
-                harms.filter_map(|harm| Self::of(harm, flow, list.end, timing)).collect();
+        for victim in distinct(harms.iter().map(|entry| &entry.harm.victim)) {
+            let harms = harms.iter().filter(|entry| entry.harm.victim == *victim);
+            let mut fates: Vec<_> = harms.filter_map(|harm| Self::of(harm, timing)).collect();
             let hit = fates.iter().map(|it| it.hit).sum();
             sort::by(&mut fates, |left, right| {
                 right.hit.total_cmp(&left.hit).then(left.fate.cmp(&right.fate))
@@ -59,35 +101,16 @@ impl<'a> Suffering<'a> {
         all
     }
 
-    fn of(entry: &'a CellHarm, flow: &Flow, end: Instant, timing: Timing) -> Option<Self> {
-        let harm = &entry.harm;
-        let [value, usual] = harm.values?;
-        let (start, stop) = timing.period();
-        let sent_until = |until: f64| {
-            let period = Instant::from_secs(start)..Instant::from_secs(until);
-            flow.work.iter().filter(move |work| work.to >= period.start && work.from < period.end)
-        };
-        let stall = STALL_SECONDS.max(STALL_FACTOR * usual);
-        let (fate, hit) = match harm.damage {
-            Damage::Failed => {
-                (Fate::Fails, (value - usual) * sent_until(harm.until).count() as f64)
-            }
-            Damage::Slow if value >= stall && matches!(harm.victim, Victim::Requests(_)) => {
-                let stalled = sent_until(harm.until)
-                    .filter(|work| !work.has_failed && work.latency(end) >= Span::from_secs(stall));
-                (Fate::Stalls, stalled.count() as f64)
-            }
-            Damage::Fallback => (Fate::FallsBack, 0.0),
-            _ => (Fate::Slows, 0.0),
-        };
-        let length = harm.until - start;
+    fn of(entry: &'a CellHarm, timing: Timing) -> Option<Self> {
+        let fate = fate(&entry.harm)?;
+        let length = entry.harm.until - timing.start.as_secs();
         Some(Self {
-            harm,
+            harm: &entry.harm,
             fate,
             spreads: entry.spreads,
-            sent: sent_until(stop).count() as f64,
-            hit,
-            brief_length: (length < BRIEF_RATIO * (stop - start)).then_some(length),
+            sent: entry.sent,
+            hit: if fate <= Fate::Stalls { entry.share * entry.sent } else { 0.0 },
+            brief_length: (length < BRIEF_RATIO * timing.length.as_secs()).then_some(length),
         })
     }
 
@@ -108,10 +131,7 @@ pub(super) fn share_of_requests(
     list: &HarmList,
     timing: Timing,
 ) -> f64 {
-    let (start, stop) = timing.period();
-    let period = Instant::from_secs(start)..Instant::from_secs(stop);
     let requests = list.flows.iter().filter(|(victim, _)| matches!(victim, Victim::Requests(_)));
-    let requests = requests.flat_map(|(_, flow)| &flow.work);
-    let sent = requests.filter(|work| work.to >= period.start && work.from < period.end).count();
+    let sent = requests.flat_map(|(_, flow)| sent_until(flow, timing, timing.period().1)).count();
     (sufferings.iter().map(|it| it.hit).sum::<f64>() / sent.max(1) as f64).clamp(0.0, 1.0)
 }

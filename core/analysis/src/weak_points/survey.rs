@@ -2,10 +2,10 @@
 
 use std::sync::{Arc, OnceLock};
 
-use netsplit_base::caveat::Caveat;
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::{Field, Issue, Issues};
 use netsplit_base::sort;
-use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::{CheckOutcome, FaultSpan, Summary};
 use netsplit_base::time::Span;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
@@ -19,10 +19,10 @@ use netsplit_scenario::{evaluation, sentence::Names};
 
 use super::cell::{BrokenCheck, Cell, CellHarm, Evidence, State, state_of_count};
 use super::incident::{
-    CellKey, FailureMode, Incident, Incidents, Redundancy, with_duration, without_incidents,
+    CellKey, FailureMode, Incident, Incidents, with_duration, without_incidents,
 };
 use super::suffering::{Suffering, share_of_requests};
-use super::timing::{Timers, Timing};
+use super::timing::Timing;
 use super::untested::Untested;
 use super::usage::Usage;
 use super::words::Wording;
@@ -86,9 +86,23 @@ impl Survey {
         &self.calm.summary
     }
 
-    /// The caveats of the calm run.
-    pub fn caveats(&self) -> &[Caveat] {
-        &self.calm.summary.caveats
+    /// The caveats of the calm run, and the guesses of an import that every cell rests on.
+    pub fn caveats(&self) -> Vec<Caveat> {
+        let (design, topology) = (&self.design, &self.plan.shape.topology);
+        let is_assumed = |path: String| design.is_assumed(&path);
+        let mut guesses = self.plan.assumptions.caveats();
+        if topology.routes.iter().any(|call| is_assumed(format!("calls.{}.timeout", call.name))) {
+            guesses.push("Where the imported files show no timeout, retry or fallback, the model assumes that there is none. Set the real policies under `calls`.".to_owned());
+        }
+        let mut rates = topology.nodes.iter().map(|node| format!("workload.{}.rate", node.name));
+        if rates.any(|path| design.get(&path).is_some() && is_assumed(path)) {
+            guesses.push(
+                "The request rate is assumed. Set the real rate under `workload`.".to_owned(),
+            );
+        }
+        let others = self.calm().caveats.iter().filter(|it| it.code != CaveatCode::Assumption);
+        let others = others.map(|caveat| caveat.code.with(caveat.text.clone()));
+        distinct(guesses.into_iter().map(|text| CaveatCode::Assumption.with(text)).chain(others))
     }
 
     /// The incidents of the table, row by row.
@@ -106,24 +120,11 @@ impl Survey {
         self.incidents().iter().chain(self.total_outages()).find(|incident| incident.key == *key)
     }
 
-    /// The hangs of leaders that this design sits out, but that `changed` answers with a failover.
-    pub fn brief_hangs(&self, changed: &Self) -> Vec<Incident> {
-        let failover = |survey: &Self, incident: &Incident| {
-            let expanded = survey.design.scenario().ok()?.write();
-            Timers { plan: &survey.plan, expanded: &expanded }.failover(*incident.nodes.first()?)
-        };
-        let brief = |hang: &Incident| {
-            let old = failover(self, hang)?;
-            let new = failover(changed, changed.incident(&hang.key)?).filter(|new| *new < old)?;
-            let length =
-                Span::from_millis((new * 2).min((new + old).scaled(0.5)).as_millis() as u64);
-            Some(Incident { timing: Timing { length, ..hang.timing }, ..hang.clone() })
-        };
-        let hangs = self.incidents().iter().filter(|incident| {
-            incident.key.failure == FailureMode::Hang
-                && incident.redundancy == Redundancy::Followers
-        });
-        hangs.filter_map(brief).collect()
+    /// Lets the incidents of another design's cells share their calm runs too.
+    pub(super) fn with_calm_runs_for(mut self, cells: &[Cell]) -> Self {
+        let durations = distinct(cells.iter().map(|cell| cell.incident.timing.duration));
+        self.longer_calms.extend(durations.into_iter().map(|it| (it, OnceLock::new())));
+        self
     }
 
     /// Runs one incident, for longer if its harm lasts. An incident that may lose data by chance also gets further seeds.
@@ -131,12 +132,16 @@ impl Survey {
         if let Some(reason) = Untested::before_run(incident, &self.design, self.calm()) {
             return Cell::not_tested(incident, self.seed, reason);
         }
-        let mut cell = self.cell_on_seed(incident, self.seed);
-        if cell.harms.iter().any(|it| persists(&it.harm, incident.timing)) {
-            let longer = Incident { timing: incident.timing.extended(), ..incident.clone() };
-            let longer = self.cell_on_seed(&longer, self.seed);
-            cell = if longer.untested.is_none() { longer } else { cell };
-        }
+        let cell = self.cell_on_seed(incident, self.seed);
+        let longer = cell.harms.iter().any(|it| persists(&it.harm, incident.timing)).then(|| {
+            let timing = incident.timing.extended();
+            self.cell_on_seed(&Incident { timing, ..incident.clone() }, self.seed)
+        });
+        self.settle(longer.filter(|longer| longer.untested.is_none()).unwrap_or(cell))
+    }
+
+    /// Replaces a cell with its run on a further seed, if data is harmed only there.
+    pub(super) fn settle(&self, cell: Cell) -> Cell {
         let other = self.unlucky_seed(&cell).map(|seed| self.cell_on_seed(&cell.incident, seed));
         other.filter(|other| other.state > cell.state).unwrap_or(cell)
     }
@@ -166,7 +171,7 @@ impl Survey {
             None => judge(simulate_calm().as_ref()),
         };
         let is_missed = run.summary.truncated.is_none()
-            && !run.summary.faults.last().is_some_and(|fault| fault.is_ever_active());
+            && !run.summary.faults.last().is_some_and(FaultSpan::is_ever_active);
         let reason = if is_missed { Untested::Impossible } else { Untested::Truncated };
         cell.unwrap_or_else(|| Cell::not_tested(incident, seed, reason))
     }
@@ -179,12 +184,12 @@ impl Survey {
         calm: &Summary,
         impact: Impact,
     ) -> Cell {
-        let to_cell_harm = |harm: MeasuredHarm| CellHarm {
-            spreads: !harm.is_unrelated && self.usage.avoids(&harm.victim, &incident.nodes),
-            harm,
+        let to_cell_harm = |harm: MeasuredHarm| {
+            let spreads = !harm.is_unrelated && self.usage.avoids(&harm.victim, &incident.nodes);
+            CellHarm::new(harm, spreads, list, incident.timing)
         };
         let harms: Vec<_> = impact.harms.into_iter().map(to_cell_harm).collect();
-        let sufferings = Suffering::list(&harms, list, incident.timing);
+        let sufferings = Suffering::list(&harms, incident.timing);
         let evidence = Evidence {
             incident,
             share: share_of_requests(&sufferings, list, incident.timing),
@@ -211,6 +216,7 @@ impl Survey {
             rank: evidence.rank(),
             weakness: evidence.weakness(),
             broken: evidence.broken.iter().map(|check| check.name.clone()).collect(),
+            guarantees: evidence.guarantees(),
             share: evidence.share,
             clients: distinct(victims.flat_map(|victim| self.usage.clients(victim, &self.plan))),
             words: wording.few_words(),

@@ -144,12 +144,7 @@ impl<'a> Table<'a> {
             let words =
                 if cell.words.is_empty() { "no harm".to_owned() } else { escape(&cell.words) };
             let linked = link(cell).map_or(words.clone(), |link| format!("[{words}](<{link}>)"));
-            let mark = if cell.spreads() { "! " } else { "" };
-            if cell.spreads() || cell.state > State::Fails {
-                format!("**{mark}{linked}**")
-            } else {
-                linked
-            }
+            if cell.is_alarming() { format!("**! {linked}**") } else { linked }
         };
         let headings = FailureMode::COLUMNS.map(FailureMode::heading).join(" | ");
         let mut lines = vec![format!("| part | {headings} |"), "|---|---|---|---|".to_owned()];
@@ -165,10 +160,13 @@ impl<'a> Table<'a> {
         lines.join("\n") + "\n"
     }
 
-    /// The meaning of the mark of a spreading harm, if the table has one, and the footnote.
+    /// The meaning of the mark of an alarming cell, if the table has one, and the footnote.
     pub fn legend(&self) -> String {
-        let spreads = self.cells.iter().any(|cell| cell.spreads());
-        let mark = if spreads { "! spreads to work that never uses the part. " } else { "" };
+        let mark = if self.cells.iter().any(|cell| cell.is_alarming()) {
+            "! spreads to work that never uses the part, or harms data. "
+        } else {
+            ""
+        };
         format!("{mark}{}", self.footnote())
     }
 }

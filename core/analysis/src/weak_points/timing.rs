@@ -76,11 +76,6 @@ impl Timers<'_> {
         Timing { start, length, duration }
     }
 
-    /// The time after which the replicas of a node replace their leader.
-    pub(super) fn failover(&self, node: u16) -> Option<Span> {
-        FAILOVER_TIMERS.iter().filter_map(|pointer| span_at(self.node(node), pointer)).max()
-    }
-
     /// The timers of the nodes, of the calls that wait for them, and of the callers that watch them.
     fn started_by(&self, nodes: &[u16]) -> Vec<Span> {
         let shape = &self.plan.shape;
@@ -89,7 +84,7 @@ impl Timers<'_> {
             // An election may take a second round.
             let rounds =
                 1 + u64::from(self.node(*node)["replication"]["election_timeout"].is_string());
-            timers.extend(self.failover(*node).map(|timer| timer * rounds));
+            timers.extend(failover(self.node(*node)).map(|timer| timer * rounds));
         }
         let mut waiting = nodes.to_vec();
         let mut next = 0;
@@ -125,6 +120,11 @@ impl Timers<'_> {
     fn node(&self, node: u16) -> &Value {
         &self.expanded["nodes"][&self.plan.shape.topology.nodes[usize::from(node)].name]
     }
+}
+
+/// The time after which the replicas of a node replace their leader.
+pub(super) fn failover(node: &Value) -> Option<Span> {
+    FAILOVER_TIMERS.iter().filter_map(|pointer| span_at(node, pointer)).max()
 }
 
 /// The timers of a node that fails, or else of one that waits for it.

@@ -73,6 +73,11 @@ impl Untested {
         }
     }
 
+    /// True if the run may have done any harm. For the other reasons it showed none, but does not prove much.
+    pub(super) fn hides_harm(self) -> bool {
+        matches!(self, Self::Impossible | Self::AlreadyDown | Self::Truncated)
+    }
+
     /// The reason not to run an incident at all.
     pub(super) fn before_run(
         incident: &Incident,

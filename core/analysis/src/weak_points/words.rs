@@ -36,7 +36,7 @@ enum Style {
     Prose,
     /// "Quote and Book stall".
     Names,
-    /// "2 types stall".
+    /// "30 % of requests stall".
     Count,
 }
 
@@ -80,7 +80,7 @@ impl Wording<'_> {
             sentence!["the design has not recovered", time, "after the failure ends"]
         });
         sentence![
-            sentence!["if", condition(evidence.incident), ",", harm, contrast].stop(),
+            sentence!["if", evidence.incident.condition(), ",", harm, contrast].stop(),
             lasting
         ]
         .stop()
@@ -114,11 +114,9 @@ impl Wording<'_> {
             let state = group.iter().map(|it| state_of_suffering(it)).max();
             clauses.push((state.unwrap_or(State::Slower), self.group_clause(&group, style)));
         }
-        clauses.extend(
-            counted
-                .iter()
-                .map(|(harm, total)| (state_of_count(harm), count_clause(harm, *total, style))),
-        );
+        clauses.extend(counted.iter().map(|(harm, total)| {
+            (state_of_count(harm), count_clause(harm, *total, style == Style::Prose))
+        }));
         let worst = clauses.iter().map(|(state, _)| *state).max();
         let check = evidence.broken.iter().max_by_key(|check| check.state());
         if let Some(check) = check.filter(|check| Some(check.state()) > worst) {
@@ -177,6 +175,16 @@ impl Wording<'_> {
         matches!(group[0].harm.victim, Victim::Requests(_)) && group.len() >= types.count()
     }
 
+    /// The fraction of all requests that a group sends.
+    fn share_of_traffic(&self, group: &Group<'_>) -> f64 {
+        let count = |select: &dyn Fn(&Victim) -> bool| {
+            let flows = self.survey.calm.harms.flows.iter().filter(|(victim, _)| select(victim));
+            flows.map(|(_, flow)| flow.work.len() as f64).sum::<f64>()
+        };
+        count(&|victim| group.iter().any(|it| it.harm.victim == *victim))
+            / count(&|victim| matches!(victim, Victim::Requests(_))).max(1.0)
+    }
+
     /// The subject of a group's clause, and whether it is plural.
     fn victims(&self, group: &Group<'_>, style: Style) -> (Sentence, bool) {
         let names: Vec<_> = group.iter().map(|it| self.name(&it.harm.victim)).collect();
@@ -194,7 +202,7 @@ impl Wording<'_> {
             (_, Style::Prose) => {
                 sentence!["requests of", Quantity::count(names.len() as u64, "type")]
             }
-            _ => return (sentence![Quantity::count(names.len() as u64, "type")], names.len() > 1),
+            _ => sentence![Quantity::percent(self.share_of_traffic(group)), "of requests"],
         };
         (subject, true)
     }
@@ -238,14 +246,13 @@ fn groups<'a>(sufferings: impl Iterator<Item = &'a Suffering<'a>>) -> Vec<Group<
 }
 
 /// A time with two digits, which is all that one run shows.
-fn duration(seconds: f64) -> Quantity {
+pub(super) fn duration(seconds: f64) -> Quantity {
     let scale = [0.01, 0.1, 1.0, 10.0].into_iter().find(|limit| seconds < *limit);
     let scale = scale.map_or(1.0, |limit| 100.0 / limit);
     Quantity::trimmed(Unit::Seconds, (seconds * scale).round() / scale)
 }
 
-fn count_clause(harm: &MeasuredHarm, total: u64, style: Style) -> Sentence {
-    let is_prose = style == Style::Prose;
+pub(super) fn count_clause(harm: &MeasuredHarm, total: u64, is_prose: bool) -> Sentence {
     let (noun, fate) = match (harm.damage, &harm.victim) {
         (_, Victim::AsyncCalls(..)) => ("async call", "lost"),
         _ if harm.metric.as_deref() == Some("rows_untold") => ("row", "never published"),
@@ -264,26 +271,30 @@ fn count_clause(harm: &MeasuredHarm, total: u64, style: Style) -> Sentence {
     sentence![Quantity::count(total, noun), verb, fate]
 }
 
-/// The incident as a clause, such as "the leader of Orders DB hangs".
-pub(super) fn condition(incident: &Incident) -> Sentence {
-    let name = &incident.name;
-    let instance = incident.instance().map(|instance| match instance {
-        Instance::Replica => "one instance of",
-        Instance::Leader => "the leader of",
-    });
-    match (incident.key.failure, &incident.key.part) {
-        (FailureMode::Crash, Part::Node(_)) => {
-            sentence![instance, name, verb("crashes", "crashed")]
+impl Incident {
+    /// The incident as a clause, such as "the leader of Orders DB hangs".
+    pub fn condition(&self) -> Sentence {
+        let name = &self.name;
+        let instance = self.instance().map(|instance| match instance {
+            Instance::Replica => "one instance of",
+            Instance::Leader => "the leader of",
+        });
+        match (self.key.failure, &self.key.part) {
+            (FailureMode::Crash, Part::Node(_)) => {
+                sentence![instance, name, verb("crashes", "crashed")]
+            }
+            (FailureMode::Crash, _) => sentence![name, IS, "down"],
+            (FailureMode::Hang, _) => sentence![instance, name, verb("hangs", "hung")],
+            (FailureMode::Slow, _) => {
+                sentence![name, IS, format!("{SLOWDOWN_FACTOR} times slower")]
+            }
+            (FailureMode::Errors, _) => sentence![name, verb("returns", "returned"), "errors"],
+            (FailureMode::Outage, _) => sentence!["all instances of", name, "crash"],
         }
-        (FailureMode::Crash, _) => sentence![name, IS, "down"],
-        (FailureMode::Hang, _) => sentence![instance, name, verb("hangs", "hung")],
-        (FailureMode::Slow, _) => sentence![name, IS, format!("{SLOWDOWN_FACTOR} times slower")],
-        (FailureMode::Errors, _) => sentence![name, verb("returns", "returned"), "errors"],
-        (FailureMode::Outage, _) => sentence!["all instances of", name, "crash"],
     }
 }
 
 pub(super) fn not_tested(incident: &Incident, reason: Untested) -> Sentence {
-    let opening = sentence!["it is unknown what happens if", condition(incident)].stop();
+    let opening = sentence!["it is unknown what happens if", incident.condition()].stop();
     sentence![opening, reason.advice().trim_end_matches('.')].stop()
 }

@@ -7,8 +7,10 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_machines::resilience::{Growth, Jitter};
 use serde_json::{Value, json};
 
-use super::system::{Call, System, fault_on, format_duration, host_crash, parameter_path};
+use super::system::{Call, System, cell, format_duration, parameter_path};
 use super::{Change, Finding, words};
+use crate::weak_points::CellKey;
+use crate::weak_points::FailureMode::{Hang, Outage, Slow};
 
 /// A finding on a call. The paths of `fix` are relative to the call.
 fn call_finding(
@@ -16,7 +18,7 @@ fn call_finding(
     problem: impl Into<String>,
     remedy: impl Into<String>,
     fix: &[(&str, Value)],
-    fault: Value,
+    experiment: Option<CellKey>,
 ) -> Finding {
     let with_full_path = |(field, value): &(&str, Value)| (call.policy_path(field), value.clone());
     Finding {
@@ -25,7 +27,7 @@ fn call_finding(
         remedy: remedy.into(),
         fix: fix.iter().map(with_full_path).collect(),
         milder_alternatives: Vec::new(),
-        exposing_fault: fault,
+        exposing_cell: experiment,
     }
 }
 
@@ -68,7 +70,7 @@ pub(super) fn find_missing_timeouts(system: &System<'_>) -> Vec<Finding> {
                 remedy,
                 fix,
                 milder_alternatives: [5, 30, 300].map(scaled_timeout).into(),
-                exposing_fault: host_crash(callee),
+                exposing_cell: cell(Hang, callee),
             }
         })
     })
@@ -89,8 +91,8 @@ pub(super) fn find_work_after_timeout(system: &System<'_>) -> Vec<Finding> {
             format_duration(longest)
         );
         let remedy = "Propagate the deadline to the callee";
-        let fault = fault_on("slow", &system.node(to).name);
-        Some(call_finding(call, problem, remedy, &[("propagate", json!(true))], fault))
+        let experiment = cell(Slow, &system.node(to).name);
+        Some(call_finding(call, problem, remedy, &[("propagate", json!(true))], experiment))
     })
 }
 
@@ -105,7 +107,7 @@ pub(super) fn find_retry_amplification(system: &System<'_>) -> Vec<Finding> {
                 "retry amplification: this call makes {attempts} attempts and downstream calls also retry, so one request can become {attempts} x {inner_attempts} = {amplification} attempts at {leaf}"
             );
             let remedy = "Retry only in the layer closest to the failing dependency";
-            call_finding(call, problem, remedy, &[("retry.attempts", json!(1))], fault_on("slow", leaf))
+            call_finding(call, problem, remedy, &[("retry.attempts", json!(1))], cell(Slow, leaf))
         })
     })
 }
@@ -123,11 +125,11 @@ pub(super) fn find_unjittered_retries(system: &System<'_>) -> Vec<Finding> {
                 Change::new(format!("Use exponential backoff with {kind} jitter"), settings.into())
             };
             let remedy = "Use exponential backoff with jitter";
-            let fault = fault_on("crash", &system.node(call.to).name);
+            let experiment = cell(Outage, &system.node(call.to).name);
             Finding {
                 // Full jitter comes last: its shortest waits use up the attempts before the callee recovers.
                 milder_alternatives: ["equal", "additive", "full"].map(alternative).into(),
-                ..call_finding(call, problem, remedy, &with_jitter("decorrelated"), fault)
+                ..call_finding(call, problem, remedy, &with_jitter("decorrelated"), experiment)
             }
         })
     })
@@ -141,8 +143,8 @@ pub(super) fn find_unbudgeted_retries(system: &System<'_>) -> Vec<Finding> {
                 "the call has no retry budget: when every request fails, the load grows {attempts}-fold (retry storm)"
             );
             let remedy = "Add a retry budget of 20 % of requests";
-            let fault = fault_on("slow", &system.node(call.to).name);
-            call_finding(call, problem, remedy, &[("retry.budget", json!({}))], fault)
+            let experiment = cell(Slow, &system.node(call.to).name);
+            call_finding(call, problem, remedy, &[("retry.budget", json!({}))], experiment)
         })
     })
 }
@@ -164,7 +166,7 @@ pub(super) fn find_non_idempotent_retries(system: &System<'_>) -> Vec<Finding> {
             let callee = &system.node(call.to).name;
             let remedy = "Retry only idempotent requests";
             let fix = [("retry.idempotent_only", json!(true))];
-            let mut finding = call_finding(call, problem, remedy, &fix, fault_on("slow", callee));
+            let mut finding = call_finding(call, problem, remedy, &fix, cell(Slow, callee));
             finding.milder_alternatives.extend(deduplication_fix(system, call.to));
             finding
         })
@@ -174,15 +176,18 @@ pub(super) fn find_non_idempotent_retries(system: &System<'_>) -> Vec<Finding> {
 /// True if a static fallback is safe: it cannot acknowledge a write that never happened, or invent data such as a payment or a stock level.
 pub(crate) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
     let callee = system.node(call.to);
+    let mut names = [&callee.name, &callee.label].into_iter();
+    only_reads(system, call) && names.all(|name| words::critical_data_word(name).is_none())
+}
+
+/// True if nothing that a call causes changes data or takes a lock.
+pub(crate) fn only_reads(system: &System<'_>, call: &Call<'_>) -> bool {
     let changes_data = |downstream: Call<'_>| {
         system.has_side_effects(&downstream) || system.traits(downstream.to).calls_later
     };
     !system.may_write(call)
         && !system.call_tree(call).any(changes_data)
         && !system.traits(call.to).grants_locks
-        && [&callee.name, &callee.label]
-            .iter()
-            .all(|name| words::critical_data_word(name).is_none())
 }
 
 /// Returns the change that enables idempotency keys at a node, if the node supports them and does not use them yet.
@@ -235,7 +240,7 @@ pub(super) fn find_retried_client_errors(system: &System<'_>) -> Vec<Finding> {
                 ("retry.on", json!(kept_outcomes))
             };
             let remedy = format!("Do not retry HTTP {statuses}");
-            call_finding(call, problem, remedy, &[fix], fault_on("slow", &system.node(call.to).name))
+            call_finding(call, problem, remedy, &[fix], cell(Slow, &system.node(call.to).name))
         })
     })
 }
@@ -269,8 +274,8 @@ pub(super) fn find_unbudgeted_hedges(system: &System<'_>) -> Vec<Finding> {
         (hedge.budget > 500).then(|| {
             let problem = "hedged requests have no effective budget: when every request is slow, the load doubles";
             let remedy = "Limit hedged requests to 10 % of calls";
-            let fault = fault_on("slow", &system.node(call.to).name);
-            call_finding(call, problem, remedy, &[("hedge.budget", json!("10%"))], fault)
+            let experiment = cell(Slow, &system.node(call.to).name);
+            call_finding(call, problem, remedy, &[("hedge.budget", json!("10%"))], experiment)
         })
     })
 }
@@ -312,7 +317,7 @@ pub(super) fn find_missing_breakers(system: &System<'_>) -> Vec<Finding> {
             );
             let remedy = format!("Add a circuit breaker that fails fast while {callee} is failing");
             let fix = [("breaker.enabled", json!(true))];
-            let mut finding = call_finding(call, problem, remedy, &fix, host_crash(callee));
+            let mut finding = call_finding(call, problem, remedy, &fix, cell(Hang, callee));
             finding.milder_alternatives.push(short_open_breaker_fix(call));
             finding.milder_alternatives.extend(breaker_with_fallback(system, call));
             finding
@@ -330,15 +335,16 @@ pub(crate) fn short_open_breaker_fix(call: &Call<'_>) -> Change {
     Change::new(remedy, fix)
 }
 
-/// Returns the change that adds a circuit breaker and a fallback, if the caller can do without the response.
+/// Returns the change that adds a circuit breaker and a fallback, unless the call writes.
 pub(super) fn breaker_with_fallback(system: &System<'_>, call: &Call<'_>) -> Option<Change> {
-    let callee = system.node(call.to);
-    let is_optional = allows_fallback(system, call) && !words::guards_access(callee)
-        || words::suggests_subscriber(&callee.name);
+    let [caller, callee] = [call.from, call.to].map(|node| &system.node(node).name);
     let mut change = short_open_breaker_fix(call);
-    change.description += ", and a fallback response for the calls that it rejects";
+    change.description = format!(
+        "{}, and a fallback response if {caller} can answer without {callee}",
+        change.description
+    );
     change.settings.push((call.policy_path("fallback"), json!("static")));
-    (is_optional && system.handlers(call.from).is_some()).then_some(change)
+    (allows_fallback(system, call) && system.handlers(call.from).is_some()).then_some(change)
 }
 
 /// Finds calls whose callee, if it hangs, would block all the threads that the caller also needs for other requests.
@@ -356,7 +362,7 @@ pub(super) fn find_missing_bulkheads(system: &System<'_>) -> Vec<Finding> {
             );
             let remedy = format!("Add a bulkhead that limits the call to half of the caller's threads ({permits:.0} per instance)");
             let fix = [("bulkhead", json!({ "permits": permits as u32 }))];
-            call_finding(call, problem, remedy, &fix, host_crash(callee))
+            call_finding(call, problem, remedy, &fix, cell(Hang, callee))
         })
     })
 }

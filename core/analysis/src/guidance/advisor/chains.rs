@@ -8,8 +8,9 @@ use serde_json::{Value, json};
 
 use super::calls::{allows_fallback, short_open_breaker_fix};
 use super::steps::{self, StepBlock};
-use super::system::{MAX_CALL_DEPTH, System, fault_on, parameter_path};
+use super::system::{MAX_CALL_DEPTH, System, cell, parameter_path};
 use super::{Change, Finding, words};
+use crate::weak_points::FailureMode::{Outage, Slow};
 
 /// An event is suggested if a write handler makes at least this many sequential service calls.
 const MIN_CALLS_FOR_EVENT: usize = 3;
@@ -117,7 +118,7 @@ pub(super) fn find_synchronous_notifications(system: &System<'_>) -> Vec<Finding
             remedy: format!("Publish an event instead, and let {subscriber_list} consume it asynchronously"),
             fix: publish_event_fix(system, handler, &subscribers),
             milder_alternatives: Vec::new(),
-            exposing_fault: fault_on("crash", last_subscriber),
+            exposing_cell: cell(Outage, last_subscriber),
         });
     }
     findings
@@ -243,7 +244,7 @@ pub(super) fn find_sequential_calls(system: &System<'_>) -> Vec<Finding> {
             remedy: format!("Make the calls in parallel{zone_advice} (backend for frontend)"),
             fix,
             milder_alternatives: Vec::new(),
-            exposing_fault: fault_on("slow", callee),
+            exposing_cell: cell(Slow, callee),
         });
     }
     findings
@@ -273,7 +274,7 @@ fn find_n_plus_one_calls(handler: &Handler<'_>) -> Vec<Finding> {
             remedy: format!("Run up to {concurrency} iterations in parallel"),
             fix: vec![(format!("{path}.concurrency"), json!(concurrency))],
             milder_alternatives: Vec::new(),
-            exposing_fault: fault_on("slow", callee),
+            exposing_cell: cell(Slow, callee),
             path,
         })
     };
@@ -312,7 +313,7 @@ pub(super) fn find_long_chains(system: &System<'_>) -> Vec<Finding> {
             ),
 remedy, fix,
             milder_alternatives: Vec::new(),
-            exposing_fault: fault_on("crash", names[names.len() - 1]),
+            exposing_cell: cell(Outage, names[names.len() - 1]),
             path: call_path,
         });
     }

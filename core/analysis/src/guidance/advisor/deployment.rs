@@ -5,8 +5,9 @@ use netsplit_base::time::Span;
 use netsplit_scenario::scenario::Step;
 use serde_json::{Value, json};
 
-use super::system::{Call, System, fault_on, format_duration, parameter_path, parse_parameter};
+use super::system::{Call, System, cell, format_duration, parameter_path, parse_parameter};
 use super::{Change, Finding, steps};
+use crate::weak_points::FailureMode::{Crash, Outage, Slow};
 
 /// A liveness timeout of at most this many seconds is too short, because ordinary queueing can exceed it.
 const SHORT_TIMEOUT_SECS: f64 = 2.0;
@@ -35,7 +36,7 @@ fn node_finding(name: &str, problem: String, remedy: &str, fix: &[(&str, Value)]
         remedy: remedy.to_owned(),
         fix: fix.iter().map(with_full_path).collect(),
         milder_alternatives: Vec::new(),
-        exposing_fault: Value::Null,
+        exposing_cell: None,
     }
 }
 
@@ -87,7 +88,7 @@ pub(super) fn find_missing_health_checks(system: &System<'_>) -> Vec<Finding> {
             remedy,
             fix,
             milder_alternatives: Vec::new(),
-            exposing_fault: fault_on("crash", &format!("{callee}/1")),
+            exposing_cell: cell(Crash, callee),
         })
     };
     system.calls().filter_map(check_call).collect()
@@ -108,7 +109,7 @@ pub(super) fn find_unlimited_ejection(system: &System<'_>) -> Vec<Finding> {
             remedy: "Set a panic threshold: if outlier detection ejects more than half of the instances, ignore the ejections and route to every instance".to_owned(),
             fix: vec![(call.policy_path("eject.panic"), json!("50%"))],
             milder_alternatives: Vec::new(),
-            exposing_fault: fault_on("crash", &callee.name),
+            exposing_cell: cell(Outage, &callee.name),
         })
     };
     system.calls().filter_map(check_call).collect()
@@ -139,8 +140,7 @@ pub(super) fn find_fragile_liveness_probes(system: &System<'_>) -> Vec<Finding> 
         let mut fix = vec![(parameter_path("nodes", name, "liveness.check"), json!("tcp"))];
         fix.extend(shallow_probe_fix(system, index, "liveness"));
         Some(Finding {
-            exposing_fault: dependency
-                .map_or_else(|| fault_on("slow", name), |other| fault_on("crash", other)),
+            exposing_cell: dependency.map_or_else(|| cell(Slow, name), |other| cell(Outage, other)),
             fix,
             ..node_finding(name, problem, remedy, &[])
         })
@@ -174,7 +174,7 @@ pub(super) fn find_deep_readiness_probes(system: &System<'_>) -> Vec<Finding> {
             "the readiness probe of {name} calls {dependency}: if that dependency fails, every replica is taken out of service, even for requests that do not need it"
         );
         Some(Finding {
-            exposing_fault: fault_on("crash", dependency),
+            exposing_cell: cell(Outage, dependency),
             fix: shallow_probe_fix(system, index, "readiness"),
             ..node_finding(name, problem, "Use a readiness probe that calls no dependency", &[])
         })
@@ -272,7 +272,7 @@ pub(super) fn find_missing_readiness_probes(system: &System<'_>) -> Vec<Finding>
         );
         let fix = [("readiness", json!({ "period": "2s" }))];
         Some(Finding {
-            exposing_fault: fault_on("crash", &format!("{name}/1")),
+            exposing_cell: cell(Crash, name),
             ..node_finding(name, problem, "Add a readiness probe that runs every 2 s", &fix)
         })
     })

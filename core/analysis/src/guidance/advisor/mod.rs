@@ -10,7 +10,6 @@ mod chains;
 mod cycles;
 pub(crate) mod deployment;
 mod evidence;
-pub(super) mod hidden_harm;
 mod nodes;
 pub(crate) mod paths;
 pub(crate) mod resources;
@@ -28,6 +27,8 @@ use serde_json::Value;
 
 pub use evidence::assumptions;
 use system::System;
+
+use crate::weak_points::CellKey;
 
 /// The node that the importer adds to a topic without a traced consumer.
 pub(crate) const UNTRACED_CONSUMERS: &str = "untraced_consumers";
@@ -52,9 +53,9 @@ pub struct Advice {
     /// Other usual forms of the fix, tried in order if `fix` causes a regression.
     #[serde(skip)]
     pub(crate) milder: Vec<Change>,
-    /// A fault that exposes the problem in an otherwise healthy run. It has no start time or duration.
+    /// The failure that exposes the problem in an otherwise healthy run.
     #[serde(skip)]
-    pub(crate) exposing_fault: Value,
+    pub(crate) exposing_cell: Option<CellKey>,
     /// The metrics to report first.
     #[serde(skip)]
     pub(crate) key_metrics: &'static [&'static str],
@@ -91,7 +92,7 @@ struct Finding {
     remedy: String,
     fix: Vec<(String, Value)>,
     milder_alternatives: Vec<Change>,
-    exposing_fault: Value,
+    exposing_cell: Option<CellKey>,
 }
 
 impl Finding {
@@ -334,8 +335,7 @@ const MIN_GROUP_SIZE: usize = 3;
 pub fn group_by_rule(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues> {
     let system = System::new(document)?;
     let priority = |advice: &Advice| {
-        let target = advice.exposing_fault["target"].as_str()?.split('/').next()?;
-        let node = system.plan.shape.node(target)?;
+        let node = system.plan.shape.node(&advice.exposing_cell.as_ref()?.part.target())?;
         let rate: f64 = system.inbound_flows(node).map(|(_, rate)| rate).sum();
         Some((system.faulted_nodes().any(|hit| hit == node), rate.round() as u64))
     };
@@ -365,7 +365,7 @@ pub(crate) fn apply_rules(system: &System<'_>) -> Vec<Advice> {
             lab: rule.lab,
             source: rule.source,
             milder: finding.milder_alternatives,
-            exposing_fault: finding.exposing_fault,
+            exposing_cell: finding.exposing_cell,
             key_metrics: rule.key_metrics,
         };
         findings.map(to_advice).collect::<Vec<_>>()

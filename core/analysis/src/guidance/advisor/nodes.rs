@@ -7,8 +7,9 @@ use netsplit_scenario::node_kinds::contract::{Guarantee, Weakness};
 use netsplit_scenario::scenario::typed::input_text;
 use serde_json::{Value, json};
 
-use super::system::{System, fault_on, parameter_path};
+use super::system::{System, cell, parameter_path};
 use super::{Change, Finding, words};
+use crate::weak_points::FailureMode::{self, Crash, Hang, Slow};
 
 fn weaknesses_of(system: &System<'_>, node: &NodeShape) -> Vec<Weakness> {
     node_kinds::of(&system.scenario.nodes[&node.name]).weaknesses()
@@ -17,7 +18,7 @@ fn weaknesses_of(system: &System<'_>, node: &NodeShape) -> Vec<Weakness> {
 /// Reports each guarantee that a node lacks, if `why_needed` returns a reason why the design needs it.
 fn find_missing_guarantees(
     system: &System<'_>,
-    fault_for: fn(&NodeShape) -> Value,
+    failure: FailureMode,
     why_needed: impl Fn(&NodeShape, &Weakness) -> Option<String>,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
@@ -32,7 +33,7 @@ fn find_missing_guarantees(
                 remedy: describe_fix(&weakness.fix),
                 fix: with_full_paths(node, &weakness.fix),
                 milder_alternatives: Vec::new(),
-                exposing_fault: fault_for(node),
+                exposing_cell: cell(failure, &node.name),
             });
         }
     }
@@ -107,20 +108,6 @@ fn describe_fix(fix: &[(String, Value)]) -> String {
     format!("Set {}", changes.join(", "))
 }
 
-fn first_process_crash(node: &NodeShape) -> Value {
-    fault_on("crash", &first_process(node))
-}
-
-fn first_process_slowdown(node: &NodeShape) -> Value {
-    fault_on("slow", &first_process(node))
-}
-
-/// The first process of a node.
-fn first_process(node: &NodeShape) -> String {
-    let suffix = if node.replicas > 1 { "/1" } else { "" };
-    format!("{}{suffix}", node.name)
-}
-
 /// Describes an SLO that strictly requires this guarantee, if there is one.
 fn slo_requiring(system: &System<'_>, promise: Guarantee) -> Option<String> {
     let names: &[&str] = match promise {
@@ -144,7 +131,7 @@ fn slo_requiring(system: &System<'_>, promise: Guarantee) -> Option<String> {
 }
 
 pub(super) fn find_stale_reads(system: &System<'_>) -> Vec<Finding> {
-    find_missing_guarantees(system, first_process_slowdown, |node, weakness| {
+    find_missing_guarantees(system, Slow, |node, weakness| {
         let is_about_reads = matches!(weakness.promise, Guarantee::Fresh | Guarantee::InOrder);
         let is_critical = critical_data_evidence(system, node).is_some();
         slo_requiring(system, weakness.promise).filter(|_| is_about_reads && !is_critical)
@@ -152,7 +139,7 @@ pub(super) fn find_stale_reads(system: &System<'_>) -> Vec<Finding> {
 }
 
 pub(super) fn find_lost_writes(system: &System<'_>) -> Vec<Finding> {
-    find_missing_guarantees(system, first_process_crash, |node, weakness| {
+    find_missing_guarantees(system, Crash, |node, weakness| {
         let is_critical = critical_data_evidence(system, node).is_some();
         slo_requiring(system, weakness.promise)
             .filter(|_| weakness.promise == Guarantee::Kept && !is_critical)
@@ -160,7 +147,7 @@ pub(super) fn find_lost_writes(system: &System<'_>) -> Vec<Finding> {
 }
 
 pub(super) fn find_even_replica_counts(system: &System<'_>) -> Vec<Finding> {
-    find_missing_guarantees(system, first_process_crash, |_, weakness| {
+    find_missing_guarantees(system, Crash, |_, weakness| {
         (weakness.promise == Guarantee::Spare).then(String::new)
     })
 }
@@ -206,7 +193,7 @@ pub(super) fn find_unsafe_critical_stores(system: &System<'_>) -> Vec<Finding> {
             remedy: format!("Replicate with Raft on {replicas} replicas"),
             fix: vec![(parameter_path("nodes", &node.name, "replication"), raft)],
             milder_alternatives: Vec::new(),
-            exposing_fault: first_process_crash(node),
+            exposing_cell: cell(Crash, &node.name),
         });
     }
     findings
@@ -235,7 +222,7 @@ pub(super) fn find_unbounded_queues(system: &System<'_>) -> Vec<Finding> {
                 remedy,
                 fix,
                 milder_alternatives: [50, 500].map(limit_queue).into(),
-                exposing_fault: fault_on("slow", &node.name),
+                exposing_cell: cell(Slow, &node.name),
             }
         })
     });
@@ -303,7 +290,7 @@ pub(super) fn find_shared_databases(system: &System<'_>) -> Vec<Finding> {
             remedy: format!("Give {caller} its own database"),
             fix: dedicated_node_fix(system, caller, &node.name),
             milder_alternatives: Vec::new(),
-            exposing_fault: fault_on("pause", &node.name),
+            exposing_cell: cell(Hang, &node.name),
         });
     }
     findings

@@ -42,13 +42,8 @@ pub(crate) struct ResourceUsage {
 /// The resource that limits a run.
 pub(crate) struct Bottleneck {
     pub(crate) resource: Resource,
-    /// The name of the resource's node or call.
-    pub(crate) target: String,
-    /// A description of the resource, such as `the CPU of db`.
-    pub(crate) description: String,
     /// The resource in prose.
     pub(crate) noun: Sentence,
-    pub(crate) utilisation: f64,
     /// The path of an assumed value that determines its capacity.
     pub(crate) assumed_value_path: Option<String>,
 }
@@ -74,17 +69,6 @@ impl Resource {
             .filter(|call| call.from == caller && system.is_waited_for(call.route));
         caller != callee
             && calls.any(|call| system.call_tree(&call).any(|downstream| downstream.to == callee))
-    }
-
-    pub(super) fn description(self, system: &System<'_>) -> String {
-        let kind = match self {
-            Self::Threads(_) => "thread pool",
-            Self::Cpu(_) => "CPU",
-            Self::Connections(_) => "connection pool",
-            Self::Bulkhead(_) => "bulkhead",
-            Self::Deliveries(_) => "delivery parallelism",
-        };
-        format!("the {kind} of {}", self.target_name(system))
     }
 
     fn noun(self, system: &System<'_>) -> Sentence {
@@ -237,10 +221,7 @@ pub(crate) fn bottleneck(loaded: &Sample, light: &Sample, ratio: f64) -> Option<
     let resource = usage.resource;
     Some(Bottleneck {
         resource,
-        target: resource.target_name(&system).to_owned(),
-        description: resource.description(&system),
         noun: resource.noun(&system),
-        utilisation: usage.peak,
         assumed_value_path: resource.assumed_value_path(&system),
     })
 }

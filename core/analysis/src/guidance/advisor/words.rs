@@ -47,16 +47,6 @@ const SUBSCRIBER_WORDS: [&str; 12] = [
 /// Words that suggest a database, regardless of the node kind.
 const DATABASE_WORDS: [&str; 7] = ["db", "database", "sql", "postgres", "mysql", "oracle", "mongo"];
 
-/// Words that suggest a service that decides who may enter.
-const ACCESS_WORDS: [&str; 8] =
-    ["auth", "authn", "authz", "authentication", "authorization", "identity", "iam", "sso"];
-
-/// True if a node's name or label suggests that a fallback in its place would let anyone in.
-pub(crate) fn guards_access(node: &netsplit_base::topology::NodeShape) -> bool {
-    let mut words = lowercase_words(&node.name).chain(lowercase_words(&node.label));
-    words.any(|word| ACCESS_WORDS.contains(&word.as_str()))
-}
-
 /// Returns the first word in `text` that suggests money or stock.
 pub(super) fn critical_data_word(text: &str) -> Option<String> {
     lowercase_words(text).find(|word| CRITICAL_DATA_WORDS.contains(&word.as_str()))

@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 
 use super::steps::{self, Operation};
 use super::words::suggests_read_only;
+use crate::weak_points::{CellKey, FailureMode, Part};
 
 /// A scenario with its plan.
 pub(crate) struct System<'a> {
@@ -382,6 +383,23 @@ impl<'a> System<'a> {
         rates
     }
 
+    /// True if requests of this type make a call.
+    pub(crate) fn carries(&self, call: &Call<'_>, request_type: &str) -> bool {
+        let mix = &self.expanded_json["workload"][&self.node(call.from).name]["mix"]["requests"];
+        let position = self.plan.request_types.iter().position(|name| name == request_type);
+        let makes_call = |(flow, _): (Flow, f64)| {
+            flow.3 != Verb::Event
+                && position.is_some_and(|index| index + 1 == usize::from(flow.1.0))
+                && self
+                    .handler_program(flow)
+                    .ops()
+                    .iter()
+                    .any(|op| op.routes().contains(&call.route))
+        };
+        mix.as_array().is_some_and(|types| types.contains(&json!(request_type)))
+            || self.inbound_flows(call.from).any(makes_call)
+    }
+
     /// True if a client or handler waits for calls on this route.
     pub(crate) fn is_waited_for(&self, route: u16) -> bool {
         let from = self.call(route).from;
@@ -490,12 +508,8 @@ pub(crate) fn format_duration(span: Span) -> String {
     Unit::Seconds.print(span.as_secs())
 }
 
-/// A host crash without a start time. Callers get no response, not even a refused connection.
-pub(super) fn host_crash(target: &str) -> Value {
-    json!({ "fault": "crash", "scope": "host", "target": target })
-}
-
-/// A fault of this type on a node, without a start time.
-pub(super) fn fault_on(kind: &str, target: &str) -> Value {
-    json!({ "fault": kind, "target": target })
+/// The cell of a node in the table of weak points.
+#[expect(clippy::unnecessary_wraps, reason = "a finding may have no cell")]
+pub(super) fn cell(failure: FailureMode, node: &str) -> Option<CellKey> {
+    Some(CellKey { part: Part::Node(node.to_owned()), failure })
 }

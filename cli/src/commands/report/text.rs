@@ -1,0 +1,153 @@
+//! The table for a terminal, and as Markdown.
+
+use netsplit_analysis::distinct::distinct;
+use netsplit_analysis::weak_points::{Cell, FailureMode, Row, State, Table, Untested};
+use netsplit_formats::run_export::markdown_text;
+use netsplit_scenario::sentence::Sentence;
+
+use super::Findings;
+use crate::output::{sanitize, sanitize_line};
+use crate::report::set_flags;
+use crate::terminal::{MAX_WIDTH, Terminal, Tone};
+
+const INDENT: &str = "  ";
+
+/// The most reasons of a gate that are printed without `--verbose`.
+const MAX_GATE_LINES: usize = 5;
+
+/// The width of the three cells and all gaps is at most this, so a label of the rest always fits.
+const MAX_CELLS_WIDTH: usize = 96;
+
+const NO_CHANGE: &str = "No change was found that clears a weak point without doing more harm.";
+
+/// The worst finding with its cause.
+fn headline(findings: &Findings<'_>, table: &Table<'_>) -> Sentence {
+    let traced: Vec<_> = table.worst().into_iter().chain(table.similar()).collect();
+    let mut causes = findings.explain(&traced).into_iter();
+    let cause = causes.next().flatten();
+    table.headline(cause.as_ref(), &causes.flatten().collect::<Vec<_>>())
+}
+
+fn lacks_changes(findings: &Findings<'_>, table: &Table<'_>) -> bool {
+    findings.options.fixes > 0 && findings.changes.is_empty() && table.worst().is_some()
+}
+
+pub(super) fn plain(findings: &Findings<'_>, gate_reasons: &[String]) -> String {
+    let (table, is_verbose) = (findings.table(), findings.options.verbose);
+    let mut out = Terminal::for_stdout().wrapped();
+    if let Some(title) = findings.survey.design().value()["title"].as_str() {
+        out.paragraph("", Tone::Strong, title, "");
+        out.blank_line();
+    }
+    out.paragraph(INDENT, Tone::Plain, "", &headline(findings, &table).unbreakable());
+    out.blank_line();
+    write_rows(&mut out, &table);
+    out.blank_line();
+    out.paragraph(INDENT, Tone::Plain, "", &table.legend());
+    for reason in untested_reasons(&table) {
+        out.paragraph(INDENT, Tone::Warning, "Not tested: ", reason);
+    }
+    out.blank_line();
+    out.paragraph(INDENT, Tone::Strong, "Load: ", &findings.load.text.unbreakable());
+    out.blank_line();
+    write_changes(&mut out, findings);
+    if lacks_changes(findings, &table) {
+        out.paragraph(INDENT, Tone::Plain, "", NO_CHANGE);
+    }
+    out.blank_line();
+    if is_verbose {
+        write_causes(&mut out, findings, &table);
+    }
+    for caveat in findings.survey.caveats() {
+        out.paragraph(INDENT, Tone::Warning, "notice: ", &caveat.to_string());
+    }
+    out.blank_line();
+    let hint = if is_verbose { "" } else { " --verbose prints each cause, and a link to its run." };
+    out.paragraph("", Tone::Plain, "", &format!("{}{hint}", table.tally()));
+    let shown = if is_verbose { usize::MAX } else { MAX_GATE_LINES };
+    for reason in gate_reasons.iter().take(shown) {
+        out.paragraph("", Tone::Plain, "", reason);
+    }
+    if gate_reasons.len() > shown {
+        out.unwrapped_line(&format!("--verbose prints {} more.", gate_reasons.len() - shown));
+    }
+    out.finish()
+}
+
+fn untested_reasons(table: &Table<'_>) -> Vec<&'static str> {
+    let reasons = table.cells().iter().filter_map(|cell| cell.untested);
+    distinct(reasons.filter(|reason| *reason != Untested::Impossible).map(Untested::advice))
+}
+
+/// Writes the rows with a harm or a doubt, and then only the names of the others.
+fn write_rows(out: &mut Terminal, table: &Table<'_>) {
+    let is_sound = |row: &Row<'_>| row.cells.iter().flatten().all(|it| it.state == State::NoHarm);
+    let (sound, rows): (Vec<_>, Vec<_>) = table.rows().into_iter().partition(is_sound);
+    let words = |cell: Option<&Cell>| match cell {
+        None => String::new(),
+        Some(cell) if cell.state == State::NoHarm => "no harm".to_owned(),
+        Some(cell) => format!("{}{}", if cell.is_alarming() { "! " } else { "" }, cell.words),
+    };
+    let mut grid = crate::table::Table::new(0..0);
+    grid.add_row(&[&[""][..], &FailureMode::COLUMNS.map(FailureMode::heading)].concat());
+    let column =
+        |index: usize| rows.iter().map(|row| words(row.cells[index]).chars().count()).max();
+    let used: usize = (0..3).map(|index| column(index).unwrap_or(0).max(10) + INDENT.len()).sum();
+    let room = MAX_WIDTH - INDENT.len() - used.min(MAX_CELLS_WIDTH);
+    for row in &rows {
+        let label = sanitize_line(row.label);
+        let [crash, hang, slow] = row.cells.map(words);
+        grid.add_row(&[&console::truncate_str(&label, room, "..."), &crash, &hang, &slow]);
+    }
+    if !rows.is_empty() {
+        out.verbatim(&grid.text());
+    }
+    if !sound.is_empty() {
+        let labels: Vec<_> = sound.iter().map(|row| row.label).collect();
+        out.paragraph(INDENT, Tone::Good, "No harm: ", &labels.join(", "));
+    }
+}
+
+fn write_changes(out: &mut Terminal, findings: &Findings<'_>) {
+    for (number, change) in (1..).zip(&findings.changes) {
+        let text = format!("{} {}", change.text.unbreakable(), change.gain.unbreakable());
+        out.paragraph(INDENT, Tone::Strong, &format!("Fix {number}: "), &text);
+        if let Some(cost) = &change.cost {
+            out.paragraph(INDENT, Tone::Strong, "Cost:  ", &cost.unbreakable());
+        }
+        out.unwrapped_line(&format!("{INDENT}{:7}{}", "", set_flags(&change.set)));
+    }
+}
+
+fn write_causes(out: &mut Terminal, findings: &Findings<'_>, table: &Table<'_>) {
+    let harmful: Vec<_> = table.cells().iter().copied().filter(|it| it.is_harmful()).collect();
+    for (cell, cause) in harmful.iter().zip(findings.explain(&harmful)) {
+        out.paragraph(INDENT, Tone::Plain, "", &cell.statement.unbreakable());
+        if let Some(cause) = cause {
+            out.paragraph("    ", Tone::Strong, "Cause: ", &cause.text.stop().unbreakable());
+        }
+        if let Some(link) = findings.link(cell) {
+            out.unwrapped_line(&format!("    Run:   {link}"));
+        }
+        out.blank_line();
+    }
+}
+
+pub(super) fn markdown(findings: &Findings<'_>, gate_reasons: &[String]) -> String {
+    let table = findings.table();
+    let escape = |text: &dyn ToString| markdown_text(&text.to_string());
+    let rows = table.markdown(Some(&findings.load), &markdown_text, &|cell| findings.link(cell));
+    let mut blocks = vec![escape(&headline(findings, &table)), rows.trim_end().to_owned()];
+    blocks.extend(
+        untested_reasons(&table).iter().map(|it| format!("**Not tested:** {}", escape(it))),
+    );
+    for (number, change) in (1..).zip(&findings.changes) {
+        let cost = change.cost.as_ref().map(|cost| format!(" **Cost:** {}", escape(cost)));
+        let (text, gain) = (escape(&change.text), escape(&change.gain));
+        blocks.push(format!("{number}. {text} {gain}{}", cost.unwrap_or_default()));
+    }
+    blocks.extend(lacks_changes(findings, &table).then(|| NO_CHANGE.to_owned()));
+    blocks.extend(findings.survey.caveats().iter().map(|caveat| escape(caveat)));
+    blocks.extend(gate_reasons.iter().map(|reason| escape(reason)));
+    sanitize(&(blocks.join("\n\n") + "\n"))
+}
