@@ -55,6 +55,8 @@ impl LinkedWeakPoints {
             direction: room.widens.then_some(Direction::Across),
         };
         let (diagram, changes) = (&diagram_of(design), &design.changes);
-        WeakPoints { figure: self.figure, map: &self.map, diagram, changes }.draw(&sheet, false).scene
+        WeakPoints { figure: self.figure, map: &self.map, diagram, changes }
+            .draw(&sheet, false)
+            .scene
     }
 }

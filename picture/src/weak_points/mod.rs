@@ -78,7 +78,13 @@ impl WeakPoints<'_> {
             drawing.mark_changes(self.changes);
             drawing.show_weak_points(self.map);
         };
-        self.diagram.draw_with_cells(&sheet, &Frame::default(), &marks, &self.map.highlight, &adjust)
+        self.diagram.draw_with_cells(
+            &sheet,
+            &Frame::default(),
+            &marks,
+            &self.map.highlight,
+            &adjust,
+        )
     }
 
     /// The text alternative. Buttons describe themselves.

@@ -113,7 +113,11 @@ fn draw_row(canvas: &mut Canvas, row: &MapRow, names: Rect, columns: &Columns) -
         let (ground, ink) = cells::classes(cell.state.min(CellState::Failing));
         canvas.draw_rect(Paint::Class(ground), rect, 6.0);
         if cell.state == CellState::Spreading {
-            canvas.draw_rect(Paint::Class(cells::classes(cell.state).0), Rect { width: 4.0, ..rect }, 2.0);
+            canvas.draw_rect(
+                Paint::Class(cells::classes(cell.state).0),
+                Rect { width: 4.0, ..rect },
+                2.0,
+            );
         }
         canvas.draw_text_lines(FONT, ink, (rect.shifted(PADDING, 0.0), Anchor::Start), &lines);
         cells::finish(canvas, cell, &row.label, rect);
@@ -125,7 +129,7 @@ fn draw_row(canvas: &mut Canvas, row: &MapRow, names: Rect, columns: &Columns) -
 fn paragraph(text: &str, width: f64) -> Vec<String> {
     const MAX_LINE_LENGTH: usize = 110;
     let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
+    for word in text.split(' ') {
         let longer = lines.last().map(|line| format!("{line} {word}"));
         let fits = |line: &String| line.len() <= MAX_LINE_LENGTH && FONT.width(line) <= width;
         match longer.filter(fits).zip(lines.last_mut()) {

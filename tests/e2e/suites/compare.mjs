@@ -102,7 +102,7 @@ export const tests = {
     "cap",
     "lasts",
     { "CP: majority quorums": "store=asks a majority", "AP: any one replica": "store=answers with what it has" },
-    /^CP.* linearizability.* AP.* availability/,
+    /^AP.* availability.* CP.* linearizability/,
   ),
   "a race with and without a breaker has the CLI's numbers": comparison(
     "circuit-breaker",

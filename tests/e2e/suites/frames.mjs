@@ -69,7 +69,7 @@ export const tests = {
       ["?lab=quorum", DESKTOP],
       ["?lab=raft-election&intro=0", PHONE],
       ["?lab=caching&embed=1", { width: 520, height: 480 }],
-      [tree(6, 2), DESKTOP],
+      [`?figure=system${tree(6, 2)}`, DESKTOP],
     ];
     const costly = [];
     for (const [link, viewport] of views) {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { afterRun, alert, analyse, button, cells, dialog, dock, fromHeader, goToTry, openGallery, settled, shows, slider, startEditing, violations } from "../page.mjs";
+import { afterRun, alert, analyse, button, cells, dialog, dock, fromHeader, goToTry, openGallery, settled, showFigure, shows, slider, startEditing, violations } from "../page.mjs";
 import { SHOP, text, write } from "../workspace.mjs";
 
 /** @import { Locator, Page } from "playwright-core" */
@@ -131,6 +131,7 @@ export const tests = {
     for (const height of [800, 650]) {
       const page = await world.open("", { viewport: { width: 1280, height } });
       await afterRun(page, () => paste(page, SHOP));
+      await showFigure(page);
       const durations = [];
       for (const isEditing of [false, true]) {
         if (isEditing) await startEditing(page);

@@ -51,7 +51,7 @@ async function statementMatchesScreen(world) {
   const statement = page.locator(".because > span");
   await typed(page, "attempts").fill("2");
   await afterRun(page, () => typed(page, "attempts").press("Enter"));
-  await shows(statement, /^More requests succeed on another replica when App 2 is down\.$/);
+  await shows(statement, /^With Attempts raised, more requests succeed on another replica when App 2 is down\.$/);
   assert.ok(await statement.evaluate((text) => parseFloat(getComputedStyle(text).fontSize) >= 16));
   await shows(page.locator("[data-metric=availability]"), /→ 100/);
   await shows(page.locator(".f-callout"), /App 2 is down/);

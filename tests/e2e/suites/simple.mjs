@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, afterRun, button, control, cursor, dialog, explore, metrics, openGallery, panel, settled, shared, shows, slider, small, typed, violations } from "../page.mjs";
+import { BUTTON, afterRun, button, control, cursor, dialog, explore, metrics, openGallery, panel, settled, shared, showFigure, shows, slider, small, typed, violations } from "../page.mjs";
 import { SCREENS } from "../steps.mjs";
 
 const sentence = (page) => page.locator(".because");
@@ -140,7 +140,7 @@ export const tests = {
   "the sentence explains the difference, not the largest problem": async (world) => {
     const page = await world.open("?lab=start&t=15s");
     await enter(page, "global.loss", "15%");
-    assert.match(await explained(page), /^The threads of App spend longer waiting for lost packets\. .*App's queue/);
+    assert.match(await explained(page), /^With Packet loss raised, the threads of App spend longer waiting for lost packets\. .*App's queue/);
   },
 
   "a lab brings its curves, and a change keeps them as ghosts": async (world) => {
@@ -237,7 +237,7 @@ export const tests = {
     }
   },
 
-  "an own design opens on its failing SLO, whose figure and slider outlast the cure": async (world) => {
+  "an own design opens on its failing SLO, and shows its weak points after the cure": async (world) => {
     const scenario = {
       v: 1,
       duration: "10s",
@@ -252,6 +252,8 @@ export const tests = {
     await shows(figure, /stale v\d/);
     await enter(page, "nodes.db.replication.read", "3");
     assert.match(await explained(page), /no longer return stale data/);
+    await page.locator('[data-cell="db:crash"]').waitFor();
+    await showFigure(page, "replicas");
     await shows(figure, /The read sees the write/);
     assert.deepEqual(await page.locator(".c-number").evaluateAll((all) => all.map((tile) => tile.dataset.metric)), ["availability", "stale_reads"]);
   },

@@ -268,7 +268,7 @@ fn the_sentence_names_what_has_changed_behind_a_harm() {
     for (lab, setting, metric, phrase) in [
         ("god-service", ("services", "six"), "availability of orders", "Analytics requests no"),
         ("raft-membership", ("rate", "50/s"), "writes_lost", "in proportion to the request rate"),
-        ("two-phase-commit", ("cut", "4s"), "availability of payment", "network partition"),
+        ("two-phase-commit", ("cut", "4s"), "availability of payment", "in-doubt transaction"),
     ] {
         assert_each_contains(&explain_both_ways(lab, setting, metric), [phrase; 2]);
     }

@@ -224,6 +224,7 @@ fn a_chart_shows_an_outage_while_its_requests_hang() {
 fn a_design_can_fail_to_recover_from_a_spike() {
     let outcomes = [1, 3].map(|attempts| {
         let mut scenario = design(&json!([{ "work": "30ms" }]), &json!({ "kind": "store" }));
+        scenario["nodes"].as_object_mut().unwrap().remove("target");
         scenario["duration"] = json!("25s");
         scenario["nodes"]["app"]["concurrency"] = json!(1);
         scenario["calls"] =
@@ -267,7 +268,8 @@ fn every_stated_ratio_holds_for_its_time_range() {
             vec![(words[0], words[1])]
         } else {
             assert!(before.contains("Meanwhile"), "{text}");
-            run.summary.faults.iter().map(|fault| (fault.from, fault.to)).collect()
+            let ranges = run.summary.faults.iter().map(|fault| (fault.from, fault.to));
+            ranges.filter(|(from, _)| before.contains(&format!("from {from} to"))).collect()
         };
         let requests = run.recording.operations.iter().filter(|request| {
             let is_in = |(from, to): &(f64, f64)| (*from..*to).contains(&request.arrived.as_secs());

@@ -184,9 +184,10 @@ fn more_capacity_is_named_as_the_reader_added_it() {
     let mut target = super::service(&json!([{ "work": "80ms" }]));
     target["concurrency"] = 1.into();
     let design = super::document(&super::design(&json!([{ "call": "target" }]), &target));
-    for (key, expected) in
-        [("replicas", "target runs more replicas"), ("concurrency", "target has more threads")]
-    {
+    for (key, expected) in [
+        ("replicas", "With the replicas of target raised"),
+        ("concurrency", "With the concurrency of target raised"),
+    ] {
         let [more, _] = drag(&design, &format!("nodes.target.{key}"), "3");
         assert!(more.says.to_string().starts_with(expected), "{}", more.says);
     }

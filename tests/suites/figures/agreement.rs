@@ -27,16 +27,32 @@ fn failure_percent(drawing: &Drawing) -> f64 {
     }
 }
 
+/// The percentage of failures among the responses in the timeline's window that ends at a time. The timeline itself counts them when they were sent.
+fn failed_responses(run: &netsplit_scenario::runner::Run, seconds: f64) -> f64 {
+    let metric = run.summary.metric("availability").expect("measured");
+    let (chart, _) = run.summary.line_of(metric).expect("plotted");
+    let window = netsplit_engine::observer::TimeAxis::of(&run.recording).window().as_secs();
+    let responses = run.recording.operations.iter().filter(|request| {
+        let ended = request.arrived + request.latency_until(run.recording.end);
+        let place = chart.place(ended.as_secs());
+        request.outcome.is_some()
+            && chart.place(seconds - window) <= place
+            && place < chart.place(seconds)
+    });
+    let failures = responses.clone().filter(|request| !request.is_success());
+    100.0 * failures.count() as f64 / responses.count() as f64
+}
+
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_client_fails_as_often_as_the_timeline_says() {
+fn a_client_fails_as_often_as_its_responses_do() {
     for (lab, settings, times) in [
         ("retry-jitter", &[("breaker", "true")][..], [2.241, 2.281, 2.401]),
         ("circuit-breaker", &[("breaker", "false"), ("timeout", "500ms")], [40.0, 70.5, 71.6]),
     ] {
         let (run, replay) = run_lab(lab, settings);
         for seconds in times {
-            let expected = 100.0 * (1.0 - timeline_value(&run.summary, "availability", seconds));
+            let expected = failed_responses(&run, seconds);
             for query in ["system".into(), playback_query("system")] {
                 let shown = failure_percent(&drawing_at(&replay, query.clone(), seconds));
                 assert!(

@@ -61,12 +61,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                    Ctrl + Space lists the keys. Every change is saved in this browser, under My designs in the menu." }
             </p>
             <p>{ "On the canvas, the arrow keys pan, + and \u{2212} zoom, and 0 fits the design. On a node, Shift and an arrow key move it, and F2 renames it." }</p>
-            <h3>{ "What breaks it?" }</h3>
-            <p>
-                { "A design without an incident opens on the map of its weak points; any other has it under Figure. Each part crashes, hangs and is ten times slower in turn, and each cell shows the harm. \
-                   Point at a cell for its cause, and click it to watch that incident. With the keyboard, Tab to the cells, move with the arrow keys and press Enter. \
-                   Find fixes lists changes that you can tick, and then apply in one undo step." }
-            </p>
+            { weak_points_section() }
             <h3>{ "Offline use" }</h3>
             <Offline />
             { shortcuts_section() }
@@ -101,6 +96,19 @@ fn changes_section() -> Html {
                 { "Explore opens a panel beside the figure. Settings has every control, node, call and fault. Metrics has the checks with their evidence, \
                    and every number. Events shows single operations and messages. Analyse answers questions over many runs. \
                    A pin keeps a number or a setting beside the figure." }
+            </p>
+        </>
+    }
+}
+
+fn weak_points_section() -> Html {
+    html! {
+        <>
+            <h3>{ "What breaks it?" }</h3>
+            <p>
+                { "A design without an incident opens on the map of its weak points; any other has it under Figure. Each part crashes, hangs and is ten times slower in turn, and each cell shows the harm. \
+                   Point at a cell for its cause, and click it to watch that incident. With the keyboard, Tab to the cells, move with the arrow keys and press Enter. \
+                   Find fixes lists changes that you can tick, and then apply in one undo step." }
             </p>
         </>
     }

@@ -31,7 +31,8 @@ pub(super) fn Code(props: &CodeProps) -> Html {
     let chosen_format = use_state(String::new);
     let theme = use_state(|| "auto".to_owned());
     let title = use_state(|| state.title().map_or_else(|| state.heading(), str::to_owned));
-    let table = state.weak_points.shown().filter(|it| state.shows_weak_points() && it.is_complete());
+    let table =
+        state.weak_points.shown().filter(|it| state.shows_weak_points() && it.is_complete());
     let formats = match table {
         _ if props.is_embed => EMBED_FORMATS,
         Some(_) => WEAK_POINT_FORMATS,

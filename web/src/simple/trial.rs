@@ -6,8 +6,11 @@ use crate::store::{Action, StateHandle};
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     let is_in_story = state.settings.step_index().or(state.settings.page_index()).is_some();
-    let [discard, keep] =
-        if state.is_watching_cell() { ["Back to the map", "Keep this incident"] } else { ["Discard", "Apply"] };
+    let [discard, keep] = if state.is_watching_cell() {
+        ["Back to the map", "Keep this incident"]
+    } else {
+        ["Discard", "Apply"]
+    };
     let dispatch = state.dispatcher();
     let on_discard = dispatch.callback(|_| Action::DiscardTrial);
     html! {

@@ -95,7 +95,6 @@ impl State {
             layout,
             view,
             screen,
-            weak_points,
             workspace,
             ..
         } = self;
@@ -131,7 +130,7 @@ impl State {
             }
             Message::Runs(message) => return runs.update(message),
             Message::Settings(message) => return settings.update(message, workspace),
-            Message::WeakPoints(message) => return weak_points.update(message),
+            Message::WeakPoints(message) => return self.weak_points.update(message),
             Message::Layout(message) => layout.update(message),
             Message::Workspace(message) => return workspace.update(message),
             Message::Address(message) => address.update(message),
@@ -152,8 +151,7 @@ impl State {
             Action::Set { name, text, dragging } => self.set(name, text, dragging),
             Action::Change(settings) => with_new_example(change_on(Surface::Settings, settings)),
             Action::TryPoint(settings) => with_new_example(change_on(Surface::Study, settings)),
-            Action::KeepTrial => enqueue(PendingChange::EndTrial(Intent::Edit)),
-            Action::DiscardTrial => enqueue(PendingChange::EndTrial(Intent::Trial)),
+            Action::KeepTrial | Action::DiscardTrial => end_trial(&action),
             Action::Rename(title) => rename(title),
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
@@ -495,6 +493,11 @@ fn select(selection: Option<Selection>) -> Effects {
 
 fn rename(title: String) -> Effects {
     enqueue(PendingChange::set("title".to_owned(), title, false, Surface::DesignList))
+}
+
+fn end_trial(action: &Action) -> Effects {
+    let intent = if matches!(action, Action::KeepTrial) { Intent::Edit } else { Intent::Trial };
+    enqueue(PendingChange::EndTrial(intent))
 }
 
 /// Lets the finding after a change choose the example.

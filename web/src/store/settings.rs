@@ -169,6 +169,16 @@ impl Settings {
             }
             SettingsMessage::SetOwnership(ownership) => return self.set_ownership(ownership),
         }
+        effects.extend(self.finish_update(next, input, workspace));
+        effects
+    }
+
+    fn finish_update(
+        &mut self,
+        mut next: Snapshot,
+        input: EditInput,
+        workspace: &Workspace,
+    ) -> Effects {
         // An author's steps must start from the edited design, or Next would discard it.
         let has_own_steps =
             self.lab().is_none() || next.design().outline.tries != self.original().outline.tries;
@@ -176,7 +186,7 @@ impl Settings {
             next.lesson_position = LessonPosition::start(next.designs.authored());
         }
         let is_compared = !matches!(input.surface, Surface::Cell { .. } | Surface::Fixes);
-        effects.extend(self.record_snapshot(next, input));
+        let mut effects = self.record_snapshot(next, input);
         if !is_compared {
             effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
         }

@@ -46,7 +46,8 @@ impl State {
 
     /// The load slider reaches the load at which an SLO fails.
     fn extend_to_breaking_point(&self, control: &mut ControlState) {
-        let table = self.weak_points.shown().filter(|_| control.name == StandardSlider::Load.path());
+        let table =
+            self.weak_points.shown().filter(|_| control.name == StandardSlider::Load.path());
         let breaks = table.and_then(|table| table.load_limit()?.breaks);
         if let (Widget::Slider { max, .. }, Some(breaks)) = (&mut control.editor, breaks) {
             *max = max.max(breaks);

@@ -10,7 +10,8 @@ use netsplit_session::weak_points::{
 use super::change::PendingChange;
 use super::message::{
     ComparisonMessage, EditsMessage, Effects, FindingsMessage, InspectorMessage, LayoutMessage,
-    Message, PanelMessage, PlaybackMessage, RaceMessage, ViewMessage, WorkspaceMessage, effects,
+    Message, PanelMessage, PlaybackMessage, RaceMessage, StudiesMessage, ViewMessage,
+    WorkspaceMessage, effects,
 };
 use super::race::RaceCommand;
 use super::trial::{Intent, Surface};
@@ -84,7 +85,7 @@ impl WeakPoints {
         match message {
             WeakPointsMessage::Show(key) => {
                 // The cells without the changes tell which cells those alter.
-                key.without_changes().into_iter().chain([key]).for_each(|key| self.show(key));
+                key.without_changes().into_iter().chain([key]).for_each(|key| self.show(&key));
             }
             WeakPointsMessage::Point(cell) => self.pointed = cell,
             WeakPointsMessage::OnCanvas(are_shown) => self.are_on_canvas = are_shown,
@@ -108,13 +109,13 @@ impl WeakPoints {
         Effects::new()
     }
 
-    fn show(&mut self, key: SurveyKey) {
-        let table = self.table(&key).cloned().unwrap_or_else(|| {
+    fn show(&mut self, key: &SurveyKey) {
+        let table = self.table(key).cloned().unwrap_or_else(|| {
             Shared::new(Table::new(key.clone(), self.tables.first().map(|table| &**table)))
         });
         // A drag leaves tables behind that never started.
         self.tables.retain(|other| {
-            *other.key() != key
+            other.key() != key
                 && (other.has_started() || key.without_changes().as_ref() == Some(other.key()))
         });
         self.tables.insert(0, table);
@@ -162,7 +163,10 @@ impl State {
     /// Those cells. None is selected.
     pub(crate) fn canvas_cells(&self) -> Option<WeakPointMap> {
         let mut map = self.has_cells_on_canvas().then(|| self.weak_point_map())??;
-        map.rows.iter_mut().flat_map(|row| &mut row.cells).for_each(|cell| cell.is_selected = false);
+        map.rows
+            .iter_mut()
+            .flat_map(|row| &mut row.cells)
+            .for_each(|cell| cell.is_selected = false);
         Some(map)
     }
 
@@ -261,6 +265,7 @@ impl State {
             && self.view.subject.check().is_none();
         effects.extend(effects![
             WorkspaceMessage::Leave,
+            StudiesMessage::Close,
             LayoutMessage::Explore(None),
             InspectorMessage::Select(None),
             PanelMessage::OpenChart(None),
@@ -289,7 +294,7 @@ impl State {
     pub(super) fn weak_point_consequences(&self, before: &Self) -> Vec<Message> {
         let [design, earlier] = [self, before].map(|state| state.settings.designs().authored());
         let mut effects = Effects::new();
-        if self.settings.origin() != before.settings.origin() {
+        if self.settings.origin().serial_number != before.settings.origin().serial_number {
             return effects;
         }
         if design != earlier && **design != **earlier {
@@ -300,12 +305,18 @@ impl State {
         let [step, earlier_step] = [self, before].map(|it| it.settings.lesson_position().step);
         let has_new_incident = design.faults > earlier.faults && !self.settings.is_dragging();
         if has_new_incident || step != earlier_step && !self.is_watching_cell() {
-            effects.extend(effects![ViewMessage::WeakPoints(None), WeakPointsMessage::OnCanvas(false)]);
+            effects.extend(effects![
+                ViewMessage::WeakPoints(None),
+                WeakPointsMessage::OnCanvas(false)
+            ]);
         }
         if self.workspace.is_open() && !before.workspace.is_open() {
             let was_drawn = before.weak_points.shown().is_some_and(|table| table.has_started());
             let has_cells = before.shows_weak_points() && was_drawn;
-            effects.extend(effects![WeakPointsMessage::OnCanvas(has_cells), WeakPointsMessage::Fixes(None)]);
+            effects.extend(effects![
+                WeakPointsMessage::OnCanvas(has_cells),
+                WeakPointsMessage::Fixes(None)
+            ]);
         }
         effects
     }

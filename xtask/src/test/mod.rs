@@ -206,7 +206,7 @@ impl TestRun<'_> {
         Ok(folder)
     }
 
-    /// Returns the search path for the `posts` suite, which needs the site generators and the CLI.
+    /// Returns the search path for the suites that need the site generators or the CLI.
     fn posts_search_path(&self) -> TaskResult<OsString> {
         let mut folders = setup::for_generators(self.options.full)?;
         // Selecting a test target lets Cargo reuse the native test build. Without that build, an unoptimised build is quickest.
@@ -238,7 +238,9 @@ impl TestRun<'_> {
             node.env("NETSPLIT_RELEASE", "1");
         }
         let name_filter = self.options.only.as_ref();
-        if name_filter.map_or(matches!(tier, "rest" | "all"), |name| name.starts_with("posts")) {
+        if name_filter.map_or(matches!(tier, "rest" | "all"), |name| {
+            ["posts", "weak"].iter().any(|suite| name.starts_with(suite))
+        }) {
             node.env("NETSPLIT_PROGRAMS", self.posts_search_path()?);
         }
         // The test of `serve` runs the site generator.

@@ -190,7 +190,7 @@ impl Delta {
 
     /// The importance of the difference, which is comparable between measures.
     pub fn weight(&self) -> f64 {
-        self.measure.concern().weight() * self.measure.log_factor(self.values)
+        self.measure.weight() * self.measure.log_factor(self.values)
     }
 }
 

@@ -3,6 +3,7 @@
 use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
 use netsplit_scenario::cause::Harm;
+use netsplit_scenario::results::Damage;
 
 use super::{Concern, Measure, Reading};
 use crate::experiment::seeds::Domain;
@@ -31,6 +32,9 @@ const OTHER: [Threshold; 3] = [(0.05, 1e-6), (0.1, 1e-6), (1.0 / 3.0, 1e-6)];
 
 /// Failure ratios above this count as this, so that a point of availability is always a difference.
 const MAX_FAILURE_SCALE: f64 = 0.2;
+
+/// A fallback counts as this fraction of a failure.
+const FALLBACK_WEIGHT: f64 = 0.25;
 
 /// A count is beyond chance if it exceeds the expected count by this many standard deviations.
 const MIN_DEVIATIONS: f64 = 2.0;
@@ -70,16 +74,15 @@ pub(crate) fn is_beyond_chance(count: f64, expected: f64) -> bool {
     count > expected + MIN_DEVIATIONS * expected.sqrt()
 }
 
-/// The latency in seconds above which a reading's work is seriously slower.
-pub(crate) fn slow_limit(usual: &Reading) -> f64 {
+/// The latency in seconds above which work is seriously slower than `usual`. `bound` is that of its SLO.
+pub(crate) fn slow_limit(usual: f64, bound: Option<f64>) -> f64 {
     let (fraction, gap) = SECONDS[Grade::Serious as usize];
-    let limit = (usual.value / (1.0 - fraction)).max(usual.value + gap);
-    usual.bound.filter(|bound| *bound > usual.value).map_or(limit, |bound| bound.min(limit))
+    let limit = (usual / (1.0 - fraction)).max(usual + gap);
+    bound.filter(|bound| *bound > usual).map_or(limit, |bound| bound.min(limit))
 }
 
 impl Concern {
-    /// The weight of one unit of [`Measure::log_factor`].
-    pub(super) fn weight(self) -> f64 {
+    fn weight(self) -> f64 {
         match self {
             Self::LostData => 4.0,
             Self::Failures => 3.0,
@@ -91,6 +94,12 @@ impl Concern {
 }
 
 impl Measure {
+    /// The weight of one unit of [`Self::log_factor`].
+    pub(super) fn weight(&self) -> f64 {
+        let is_fallback = self.damage == Some(Damage::Fallback);
+        self.concern().weight() * if is_fallback { FALLBACK_WEIGHT } else { 1.0 }
+    }
+
     /// The value as an amount of harm: an availability counts by its failures.
     pub(crate) fn harm_amount(&self, value: f64) -> f64 {
         match (self.unit, self.better) {

@@ -11,6 +11,7 @@ use netsplit_labs::link::{DEFAULT_SEED, Link};
 use netsplit_labs::path_control::{path_control, with_slider_names};
 use netsplit_labs::view::write_list;
 use netsplit_replay::figures;
+use netsplit_replay::figures::weak_points::WeakPointFigure;
 use netsplit_scenario::cause::Harm;
 use netsplit_scenario::editing::change;
 use netsplit_scenario::scenario;
@@ -307,7 +308,8 @@ fn check_figure(
     parent: &Path,
     issues: &mut Issues,
 ) -> Result<(), Issues> {
-    let Some(id) = id.filter(|id| *id != scenario::DIAGRAM) else {
+    let Some(id) = id.filter(|id| *id != scenario::DIAGRAM && WeakPointFigure::named(id).is_none())
+    else {
         return Ok(());
     };
     let names = figures::names(&runner::plan(document)?);

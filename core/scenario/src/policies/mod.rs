@@ -44,3 +44,8 @@ pub(crate) fn connects_per_attempt(route: &RouteSettings) -> bool {
 pub(crate) fn follows_dns(route: &RouteSettings) -> bool {
     route.gate_as::<connections::Settings>().is_some_and(|pool| pool.follows_dns)
 }
+
+/// The number of calls that one connection pool of a route carries at once; `None` if the route has no pool.
+pub fn pool_capacity(route: &RouteSettings) -> Option<u32> {
+    route.gate_as::<connections::Settings>().map(|it| it.pool.size.saturating_mul(it.streams))
+}

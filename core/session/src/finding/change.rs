@@ -53,7 +53,7 @@ impl ReadersChange {
                 moved(&sentence![label], &control)?
             }
             (None, Some(index)) => changed_fault(after, index, plan)?,
-            (None, None) => moved(&names.setting(name), &path_control(after, before, name)?)?,
+            (None, None) => moved(&setting_noun(names, name), &path_control(after, before, name)?)?,
         };
         let paths = slider_paths(&inputs.design, name).into_iter();
         let parts = distinct(paths.flat_map(|path| parts_at(after, path, names)));
@@ -61,16 +61,27 @@ impl ReadersChange {
     }
 }
 
+fn setting_noun(names: Names<'_>, path: &str) -> Sentence {
+    let ["network", "links", link, key] = path.split('.').collect::<Vec<_>>()[..] else {
+        return names.setting(path);
+    };
+    let noun = Piece::Setting { path: path.to_owned(), words: key.replace('_', " ") };
+    match &distinct(link.split("->"))[..] {
+        [from, to] => sentence!["the", noun, "from", names.part(from), "to", names.part(to)],
+        ends => sentence!["the", noun, "within", ends.first().map(|end| names.part(end))],
+    }
+}
+
 /// The words for a control that has a new value, such as "with Replicas raised,".
 fn moved(subject: &Sentence, control: &ControlState) -> Option<Sentence> {
     let has_risen =
         |kind: Kind| Some(kind.parse(&control.text).ok()? > kind.parse(&control.original).ok()?);
+    let moved_by = |kind| has_risen(kind).map(|up| if up { "raised" } else { "lowered" });
     let direction = match control.editor {
-        Widget::Slider { kind, .. } => {
-            has_risen(kind).map(|up| if up { "raised" } else { "lowered" })
-        }
+        Widget::Slider { kind, .. } => moved_by(kind),
+        Widget::Text => moved_by(Kind::Time),
         Widget::Flag => Some(if control.text == "true" { "on" } else { "off" }),
-        Widget::Choice { .. } | Widget::Text => None,
+        Widget::Choice { .. } => None,
         Widget::Several { .. } | Widget::Part => Some("changed"),
     };
     let value = || format!("set to \u{201c}{}\u{201d}", control.label_of(&control.text));
@@ -126,10 +137,11 @@ fn successor(
     fault: &DiagnosedFault,
 ) -> Option<(u32, f64)> {
     let (from, to) = fault.period;
-    let wins = recording.observations.iter().filter_map(|seen| {
-        matches!(seen.what, Observed::Became { role: ReplicaRole::Leader, .. })
-            .then(|| (seen.process, seen.at.as_secs()))
-    });
+    let wins = recording
+        .observations
+        .iter()
+        .filter(|seen| matches!(seen.what, Observed::Became { role: ReplicaRole::Leader, .. }));
+    let wins = wins.map(|seen| (seen.process, seen.at.as_secs()));
     let (earlier, later): (Vec<_>, Vec<_>) = wins.partition(|(_, at)| *at < from);
     let node = |process: u32| topology.processes[process as usize].node;
     let is_hit = |leader: u32| {

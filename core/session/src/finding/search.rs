@@ -134,8 +134,8 @@ impl<'a> FindingSearch<'a> {
             .as_ref()
             .and_then(|action| action.statement(&figure, scene.as_ref(), before, store));
         let readers_change = self.inputs.change.as_ref();
+        let outcome = outcome.map(|stated| stated.after_event(readers_change));
         let Stated { says, is_better, topic } = outcome
-            .map(|stated| stated.after_event(readers_change))
             .unwrap_or_else(|| self.run_statement(change, explained_cause))
             .with_missing_message_notice(document);
         let acted = action.zip(scene);
@@ -148,13 +148,7 @@ impl<'a> FindingSearch<'a> {
             metrics,
             says,
             topic: topic.with_parts_of(readers_change),
-            defaults: self.shown_profile.map_or_else(Vec::new, |profile| {
-                unset_defaults(
-                    profile,
-                    self.replay.recording(),
-                    self.diagnosed.map(|run| run.diagnosis),
-                )
-            }),
+            defaults: self.unset_defaults(),
             diagnosis: self.diagnosed.map(DiagnosedRun::shown),
             is_better,
             cause: selected
@@ -171,6 +165,12 @@ impl<'a> FindingSearch<'a> {
             harm_example,
             clip,
         }
+    }
+
+    fn unset_defaults(&self) -> Vec<netsplit_base::caveat::Caveat> {
+        let diagnosis = self.diagnosed.map(|run| run.diagnosis);
+        let caveats = |profile| unset_defaults(profile, self.replay.recording(), diagnosis);
+        self.shown_profile.map_or_else(Vec::new, caveats)
     }
 
     /// The strength or the duration of an own design's first incident that the diagnosis has not cleared.

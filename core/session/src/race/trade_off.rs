@@ -153,7 +153,9 @@ impl Contest<'_> {
         let mut scores: Vec<_> = (0..self.runs.len()).map(score).collect();
         sort::by_key(&mut scores, |score| {
             let has_headline = score.wins.iter().any(|win| Some(&win.id) == self.preferred.first());
-            (score.points().map(|point| Concern::of(&point.id)).min(), !has_headline)
+            let prominent = score.points().filter(|point| self.is_prominent(&point.id));
+            let concern = prominent.map(|point| Concern::of(&point.id)).min();
+            (concern.unwrap_or(Concern::Other), !has_headline)
         });
         let sentences = |max_wins| -> Vec<_> {
             scores.iter().filter_map(|score| score.sentence(max_wins)).collect()
@@ -171,6 +173,13 @@ impl Contest<'_> {
             sentences: sentences(if length > MAX_WORDS { 1 } else { 2 }),
             metrics: ids.map(|id| Harm::metric_of_verdict(id).unwrap_or(id).to_owned()).collect(),
         }
+    }
+
+    /// False for a metric that the reader's screen lacks.
+    fn is_prominent(&self, id: &str) -> bool {
+        !self.is_on_screen
+            || self.preferred.iter().any(|shown| shown == id)
+            || evaluation::verdicts().any(|verdict| verdict.id == id)
     }
 
     fn rivals(&self, side: usize) -> impl Iterator<Item = &Vec<RunResults>> {

@@ -64,7 +64,8 @@ pub const NO_RESULT: &str =
 const NO_INCIDENT: &str = "This run has no incident.";
 
 /// The stage has this hint below its figure, and the editor has not.
-const NO_INCIDENT_IN_EDITOR: &str = "This run has no incident. Select a node or a call to break it.";
+const NO_INCIDENT_IN_EDITOR: &str =
+    "This run has no incident. Select a node or a call to break it.";
 
 /// What the stage shows.
 #[derive(Clone, PartialEq, Debug, Default)]

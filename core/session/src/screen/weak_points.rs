@@ -12,8 +12,7 @@ use crate::weak_points::WeakPoints;
 
 const TESTING: &str = "Crashing, hanging and slowing each part in turn\u{2026}";
 
-const TOO_LARGE: &str =
-    "This design is large, so testing each of its parts may take minutes. Choose Test anyway to start.";
+const TOO_LARGE: &str = "This design is large, so testing each of its parts may take minutes. Choose Test anyway to start.";
 
 /// What is known of the weak points, and what the reader does with them.
 #[derive(Clone, Copy, Debug, Default)]
@@ -35,6 +34,7 @@ pub(super) fn is_untested(lesson: &Lesson<'_>, summary: &Summary) -> bool {
         && simple_figure(design) == SYSTEM
         && question(design).is_empty()
         && design.outline.tries.is_empty()
+        && design.load_changes == 0
         && summary.truncated.is_none()
         && summary.faults.iter().all(|fault| !fault.is_ever_active())
         && summary.objectives.iter().all(|slo| slo.holds != CheckOutcome::No)

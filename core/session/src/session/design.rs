@@ -58,6 +58,9 @@ pub struct Design {
     pub(crate) step_scenes: Vec<StepScene>,
     /// Number of faults in the scenario.
     pub faults: u32,
+    /// The number of workloads with a spike or a ramp.
+    #[serde(default)]
+    pub(crate) load_changes: u32,
     /// The scenario's fault definitions, as a JSON array.
     pub fault_list: String,
     /// The `(name, display label)` of each node.
@@ -136,6 +139,14 @@ impl Design {
             try_settings: steps::step_settings(&scenario.story.tries.0, document, original),
             step_scenes: steps::step_scenes(&scenario, document),
             faults: faults.map_or(0, Vec::len) as u32,
+            load_changes: scenario
+                .workload
+                .keys()
+                .filter(|client| {
+                    let workload = &document.value()["workload"][*client];
+                    workload["spike"].is_object() || workload["ramp"].is_object()
+                })
+                .count() as u32,
             fault_list: document.get("faults").map_or_else(String::new, Value::to_string),
             nodes: nodes().map(name_and_label).collect(),
             has_places: !positions.is_empty() || nodes().any(|(_, node)| !node["place"].is_null()),

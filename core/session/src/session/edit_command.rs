@@ -202,9 +202,12 @@ impl EditCommand {
             }
             Self::Intervene(fault, at) => inject_fault(document, fault, *at),
             Self::Remove(index) => remove_fault(document, *index),
-            Self::Open(_) | Self::Edit(_) | Self::Write(_) | Self::Try(_) | Self::Carry(_) | Self::Incident(..) => {
-                Ok(())
-            }
+            Self::Open(_)
+            | Self::Edit(_)
+            | Self::Write(_)
+            | Self::Try(_)
+            | Self::Carry(_)
+            | Self::Incident(..) => Ok(()),
         })
     }
 }

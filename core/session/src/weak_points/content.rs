@@ -47,10 +47,21 @@ fn cell_state(cell: &Cell) -> CellState {
     match cell.state {
         State::NoHarm => CellState::Harmless,
         State::NotTested => CellState::Untested,
+        _ if cell.is_alarming() => CellState::Spreading,
         State::Slower => CellState::Slower,
-        State::Fails => CellState::Failing,
-        State::HarmsData | State::Spreads | State::LosesData => CellState::Spreading,
+        _ => CellState::Failing,
     }
+}
+
+/// Keeps each number on one line with the word after it.
+fn keep_units(words: &str) -> String {
+    let word = |word: &str| match word.strip_suffix(' ') {
+        Some(number) if number.ends_with(|last: char| last.is_ascii_digit()) => {
+            format!("{number}\u{a0}")
+        }
+        _ => word.to_owned(),
+    };
+    words.split_inclusive(' ').map(word).collect()
 }
 
 /// The path from a cell's part to the clients that suffer.
@@ -83,7 +94,7 @@ impl WeakPoints {
                 failure: failure_word(key.failure),
                 column: key.failure.heading(),
                 state: known.map_or(CellState::Running, |cell| cell_state(cell)),
-                harm: known.map_or_else(String::new, |cell| cell.words.clone()),
+                harm: known.map_or_else(String::new, |cell| keep_units(&cell.words)),
                 is_outdated: known.is_some() && current.is_none(),
                 is_selected: selected == Some(index),
                 is_changed: current.zip(before).is_some_and(|(now, then)| now.state != then.state),
@@ -95,9 +106,12 @@ impl WeakPoints {
         // Rows that moved with every cell could not be read or tapped, so they keep their earlier order until the last.
         let is_final = self.has_all_cells();
         sort::by_key(&mut parts, |part| {
-            let cells = part.iter().map(|(index, incident)| match is_final {
-                true => self.known_cell(*index, &incident.key),
-                false => self.earlier_cell(&incident.key),
+            let cells = part.iter().map(|(index, incident)| {
+                if is_final {
+                    self.known_cell(*index, &incident.key)
+                } else {
+                    self.earlier_cell(&incident.key)
+                }
             });
             (Reverse(cells.flatten().map(|cell| cell.rank).max()), part[0].0)
         });
@@ -108,7 +122,7 @@ impl WeakPoints {
             MapRow { node, label, cells: part.iter().copied().map(map_cell).collect() }
         };
         let selected = selected.and_then(|index| self.cell(index as u32));
-        let load = self.load.as_ref().map(|load| format!("Load: {}", load.text));
+        let load = self.load.as_ref().map(|load| format!("Load: {}", load.text.unbreakable()));
         let legend = is_final.then(|| self.table().legend());
         WeakPointMap {
             rows: parts.into_iter().map(row).collect(),

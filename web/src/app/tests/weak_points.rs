@@ -13,14 +13,14 @@ use crate::store::weak_points::{Fixes, WeakPointAction};
 /// Reviews and orders share the threads of one service, and only reviews use the cache.
 fn calm_design() -> serde_json::Value {
     json!({
-        "v": 1, "duration": "6s",
+        "v": 1, "duration": "15s",
         "requests": { "review": { "weight": 1 }, "order": { "weight": 1 } },
         "nodes": {
             "users": { "kind": "client" },
             "api": { "kind": "service", "threads": 4, "handlers": { "review": [{ "call": "reviews" }], "order": [{ "work": "2ms" }] } },
-            "reviews": { "kind": "service", "label": "Reviews", "handlers": { "any": [{ "work": "1ms" }] } },
+            "reviews": { "kind": "service", "label": "Ratings", "handlers": { "any": [{ "work": "1ms" }] } },
         },
-        "workload": { "users": { "loop": "open", "to": "api", "rate": "20/s" } },
+        "workload": { "users": { "loop": "open", "to": "api", "rate": "20/s", "mix": { "requests": ["review", "order"] } } },
         "slos": ["availability >= 90%"],
     })
 }
@@ -39,7 +39,7 @@ fn cell(state: &State, id: &str) -> MapCell {
 
 fn with_timeout(state: &Rc<State>) -> Rc<State> {
     let change = ProposedChange {
-        text: "Time out calls to Reviews.".to_owned(),
+        text: "Time out calls to Ratings.".to_owned(),
         gain: String::new(),
         cost: String::new(),
         set: vec!["calls.api->reviews.timeout=30ms".to_owned()],
@@ -51,7 +51,7 @@ fn with_timeout(state: &Rc<State>) -> Rc<State> {
 fn only_the_page_of_a_design_without_an_incident_opens_on_the_map() {
     let opened = visit_calm("");
     assert_eq!(opened.screen.weak_points, Some(WeakPointFigure::Map));
-    assert!(opened.screen.statement.text().starts_with("If Reviews hangs"));
+    assert!(opened.screen.statement.text().starts_with("If Ratings hangs"));
     let worst = cell(&opened, "reviews:hang");
     assert!(worst.is_selected && worst.state == CellState::Spreading);
     assert!(opened.shown_controls().iter().any(|control| control.name == "global.load"));
@@ -88,7 +88,10 @@ fn after_a_change_the_old_cells_are_dimmed_and_the_worst_runs_first() {
     let plan = opened.weak_points.shown().unwrap().design().unwrap().clone();
     table.receive(netsplit_session::weak_points::JobResult::Plan(plan));
     // The second failure of the second part.
-    assert_eq!(table.next_job(netsplit_session::weak_points::Scope::Cells, &[]), Some(Job::Cell(4)));
+    assert_eq!(
+        table.next_job(netsplit_session::weak_points::Scope::Cells, &[]),
+        Some(Job::Cell(4))
+    );
     assert!(!cell(&drag(opened, "global.latency", "5ms"), "reviews:hang").is_outdated);
 }
 

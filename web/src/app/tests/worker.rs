@@ -75,7 +75,8 @@ fn with_weak_points(mut state: Rc<State>) -> Rc<State> {
         surveyor.execute(SurveyRequest::Open(key.clone()));
         while let Some(job) = state.next_survey_job(&key, &[]) {
             let result = surveyor.execute(state.weak_points.table(&key).unwrap().request(job));
-            state = state.after(Action::WeakPoints(WeakPointAction::Tested(key.clone(), result.unwrap())));
+            state = state
+                .after(Action::WeakPoints(WeakPointAction::Tested(key.clone(), result.unwrap())));
         }
     }
     state

@@ -46,15 +46,20 @@ pub(super) fn WeakPointView(props: &WeakPointProps) -> Html {
     let picture = WeakPoints { figure: *figure, map, diagram: &diagram, changes: &tested.changes };
     let mut drawn = (size.0 > 0.0).then(|| picture.draw(&sheet, true));
     // The selection follows the pointer, so it must not scroll the picture.
-    drawn.iter_mut().for_each(|drawn| drawn.subject = None);
+    if let Some(drawn) = &mut drawn {
+        drawn.subject = None;
+    }
     let zoomed = use_zoom(&node_ref, size, drawn, Fit::Diagram { nodes: map.rows.len() });
     let open_menu = use_fault_menu(props.run.clone());
     let act = props.dispatch.callback(Action::WeakPoints);
     let on_press = {
         let (act, topology) = (act.clone(), tested.topology.clone());
-        Callback::from(move |event: Event| match cell_at(&event) {
-            Some(cell) => act.emit(WeakPointAction::Watch(cell)),
-            None => menu_target(&event, &topology).into_iter().for_each(|part| open_menu.emit(part)),
+        Callback::from(move |event: Event| {
+            if let Some(cell) = cell_at(&event) {
+                act.emit(WeakPointAction::Watch(cell));
+            } else if let Some(part) = menu_target(&event, &topology) {
+                open_menu.emit(part);
+            }
         })
     };
     let (onclick, on_key) = button_handlers(PARTS, on_press);
@@ -64,7 +69,9 @@ pub(super) fn WeakPointView(props: &WeakPointProps) -> Html {
         on_key.emit(event);
     };
     let onfocusin = move |event: FocusEvent| {
-        cell_at(&event).into_iter().for_each(|cell| on_cell.emit(WeakPointAction::Select(cell)));
+        if let Some(cell) = cell_at(&event) {
+            on_cell.emit(WeakPointAction::Select(cell));
+        }
     };
     let onpointerover = act.reform(|event: PointerEvent| WeakPointAction::Point(cell_at(&event)));
     let onpointerleave = act.reform(|_: PointerEvent| WeakPointAction::Point(None));

@@ -30,7 +30,8 @@ impl Jobs<Surveyor> for Survey {
     }
 
     fn take(&mut self, result: JobResult) {
-        self.dispatch.dispatch(Action::WeakPoints(WeakPointAction::Tested(self.key.clone(), result)));
+        self.dispatch
+            .dispatch(Action::WeakPoints(WeakPointAction::Tested(self.key.clone(), result)));
     }
 
     fn fail(&mut self, why: &str) {

@@ -162,7 +162,9 @@ fn use_view(props: &CanvasProps, camera: Option<Camera>) -> Rc<CanvasView> {
         let marks = Marks { selected, interactive: true, ..Marks::default() };
         let adjust = |drawing: &mut Drawing| {
             allow_compact_cards(drawing);
-            cells.iter().for_each(|map| drawing.add_cells(map));
+            if let Some(map) = cells {
+                drawing.add_cells(map);
+            }
         };
         Shared::new(diagram.draw_highlighted(sheet, frame, &marks, Highlight::NONE, &adjust))
     });

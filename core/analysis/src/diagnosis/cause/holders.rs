@@ -8,7 +8,7 @@ use netsplit_engine::plan::timetable::settings_at;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_replay::figures::request::latency_category::LatencyCategory;
 use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place, Witness, Work};
-use netsplit_scenario::policies::connections::pool_capacity;
+use netsplit_scenario::policies::pool_capacity;
 
 use super::call_tree::{Call, CallTree, Task};
 use super::change::most_common;

@@ -3,9 +3,8 @@
 //! Both runs draw the same random numbers, so any difference is due to the incidents. Counts cover the whole run. Ratios and percentiles
 //! cover only the work that is sent during the incidents and their recovery, so that a longer run does not dilute them.
 
-use netsplit_base::summary::{CheckOutcome, Polarity, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::Instant;
-use netsplit_base::unit::Unit;
 use netsplit_scenario::evaluation::harm_list::{Flow, HarmList, Victim};
 use netsplit_scenario::results::Damage;
 use netsplit_scenario::runner::Run;
@@ -150,32 +149,6 @@ fn breaks_check(run: &Summary, calm: &Summary) -> bool {
         check_results(summary).any(|(other, holds, _)| other == name && holds == CheckOutcome::No)
     };
     check_results(run).any(|(name, holds, _)| holds == CheckOutcome::No && !fails(calm, name))
-}
-
-impl MeasuredHarm {
-    /// Judges the harms of one incident in two designs. Failures count by their number, because their periods differ.
-    pub fn compare(before: &[Self], after: &[Self]) -> Judgement {
-        let [before, after] = [[before, after], [after, before]].map(|[own, other]| {
-            let usual = other.iter().filter(|harm| harm.damage == Damage::Slow);
-            let usual = usual.map(|harm| harm.reading(1));
-            own.iter().map(|harm| harm.reading(0)).chain(usual).collect::<Vec<_>>()
-        });
-        judge(&before, &after)
-    }
-
-    /// The count, or else one of the `values`.
-    fn reading(&self, index: usize) -> Reading {
-        let count = Reading::count(&self.victim, self.damage, self.metric.as_deref(), self.count);
-        match self.values.filter(|_| self.damage == Damage::Slow) {
-            Some(values) => Reading {
-                measure: Measure { unit: Unit::Seconds, better: Polarity::Lower, ..count.measure },
-                value: values[index],
-                sample_size: None,
-                bound: None,
-            },
-            None => count,
-        }
-    }
 }
 
 impl Pair<'_> {

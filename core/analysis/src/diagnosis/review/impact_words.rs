@@ -40,8 +40,18 @@ pub(super) struct Subjects<'a> {
     pub(super) breaks_check: bool,
 }
 
-/// The text of an impact.
+/// The text of an impact. Incidents without harm stand last, so that "meanwhile" never seems to include them.
 pub(super) fn describe(
+    harms: &[MeasuredHarm],
+    subjects: &Subjects<'_>,
+    run: (&Run, &HarmList),
+) -> Sentence {
+    let harmless = (!subjects.harmful.is_empty() && !subjects.harmless.is_empty())
+        .then(|| sentence!["without harm,", suspects::describe(&subjects.harmless)]);
+    sentence![describe_harms(harms, subjects, run), harmless].stop()
+}
+
+fn describe_harms(
     harms: &[MeasuredHarm],
     subjects: &Subjects<'_>,
     (run, list): (&Run, &HarmList),
@@ -52,10 +62,7 @@ pub(super) fn describe(
     let counts = (!counts.is_empty()).then(|| Sentence::list(&counts, ", and"));
     let opening = match (&harmful[..], &harmless[..]) {
         ([], []) => return sentence![counts].stop(),
-        (only, []) | ([], only) => suspects::describe(only),
-        _ => {
-            sentence![suspects::describe(harmful), "; without harm,", suspects::describe(harmless)]
-        }
+        ([], main) | (main, _) => suspects::describe(main),
     };
     let none_fails = if list.count(Damage::Failed) == 0 {
         "no request fails"

@@ -66,7 +66,8 @@ fn ranges<'a>(incidents: &'a [&Suspect]) -> impl Iterator<Item = (Instant, Insta
 impl Timeline {
     pub(super) fn of(Pair { plan, run, calm }: Pair<'_>, statistic: Statistic) -> Self {
         let harmed = |victim: &Victim| {
-            let limit = slow_limit(&statistic.read((plan, calm), victim, &Periods::always())?);
+            let usual = statistic.read((plan, calm), victim, &Periods::always())?;
+            let limit = slow_limit(usual.value, usual.bound);
             let flows = [run.flows.get(victim)?, calm.flows.get(victim)?];
             let work = flows[0].work.iter().filter(|_| statistic == Statistic::P99);
             Some(Harmed {

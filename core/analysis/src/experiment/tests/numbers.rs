@@ -178,7 +178,7 @@ fn unknown_outcomes_do_not_lower_availability() {
     };
     let known_values: Vec<_> = line.values.iter().filter(|value| !value.is_nan()).collect();
     assert!(known_values.len() > 50 && known_values.iter().all(|value| **value == 1.0));
-    assert!(line.values[0].is_nan() && !line.values.last().unwrap().is_nan());
+    assert!(line.values[..10].contains(&1.0), "a request counts when it is sent");
 }
 
 #[test]

@@ -32,7 +32,7 @@ impl SystemSource {
         (from.max(closed), if opened.max(closed) < to { to } else { cursor.at })
     }
 
-    /// A client's outcomes within the window of the charts, so that its card agrees with the timeline. Light traffic and a sporadic
+    /// The responses that a client has got within the window of the charts. Light traffic and a sporadic
     /// harm need the longer range, because the card would flicker.
     pub(super) fn recent_tally(&self, cursor: &Cursor<'_>, client: usize) -> OutcomeTally {
         let (from, to) = self.recent_time_range(cursor);

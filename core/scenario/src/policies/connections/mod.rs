@@ -142,11 +142,6 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
     }
 }
 
-/// The number of calls that one connection pool of a route carries at once; `None` if the route has no pool.
-pub fn pool_capacity(route: &RouteSettings) -> Option<u32> {
-    route.gate_as().map(|settings: &Settings| settings.pool.size.saturating_mul(settings.streams))
-}
-
 impl GateSettings for Settings {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {
         Box::new(gate::PoolGate::new(*self))

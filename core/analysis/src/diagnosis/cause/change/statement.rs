@@ -14,6 +14,7 @@ use super::profile::faults::results_from;
 use super::sentence::{self as selection, TRUNCATED};
 use super::study::{AFTER, BEFORE, ChangeStudy, Opening, RequiredRun};
 use super::{Attribution, Change, Clause, Wording};
+use crate::judge::Concern;
 use crate::judge::seeds::{self, Effect, MIN_TRADE_OFF_SIZE, Subject};
 
 /// The maximum number of words of a statement.
@@ -278,24 +279,22 @@ fn word(
         }
     };
     let fits = |text: &Sentence| fits_statement(&format!("{text}{button}"));
-    // The cause matters more than the opening.
-    for opening in [study.opening.as_ref(), None] {
-        for wording in [Wording::Full, Wording::Reason, Wording::Cause] {
-            let Some(mut clause) = cause_clause(study, effect, wording)? else { continue };
-            let mut start = opening.map(|opening| &opening.text);
-            if let Some(opening) = opening.filter(|it| restates_fault(study, it, &clause)) {
-                if opening.is_event {
-                    clause.text = describe_direction(effect);
-                } else if clause.text.sentence_count() == 0
-                    && Harm::of(split_metric_id(effect.subject.id()).0).is_some()
-                {
-                    start = None;
-                }
+    for (has_opening, wording) in forms(effect) {
+        let opening = study.opening.as_ref().filter(|_| has_opening);
+        let Some(mut clause) = cause_clause(study, effect, wording)? else { continue };
+        let mut start = opening.map(|opening| &opening.text);
+        if let Some(opening) = opening.filter(|it| restates_fault(study, it, &clause)) {
+            if opening.is_event {
+                clause.text = describe_direction(effect);
+            } else if clause.text.sentence_count() == 0
+                && Harm::of(split_metric_id(effect.subject.id()).0).is_some()
+            {
+                start = None;
             }
-            let texts = with_prices(&clause.text).into_iter().filter(|it| it.sentence_count() <= 2);
-            if let Some(text) = texts.map(|text| sentence![start, text]).find(fits) {
-                return Ok((text, attribution(effect, &clause)));
-            }
+        }
+        let texts = with_prices(&clause.text).into_iter().filter(|it| it.sentence_count() <= 2);
+        if let Some(text) = texts.map(|text| sentence![start, text]).find(fits) {
+            return Ok((text, attribution(effect, &clause)));
         }
     }
     let fallback = match opposed {
@@ -305,6 +304,16 @@ fn word(
     };
     let plain = with_prices(&sentence![describe_effect(effect), unexplained(effect)]);
     Ok((opened(study, first_that_fits(&plain, sentence![fallback].stop())), None))
+}
+
+/// Whether a statement opens with the reader's change, and its wording, the best first. What qualifies a result on data matters more than the opening.
+fn forms(effect: &Effect<'_>) -> Vec<(bool, Wording)> {
+    let wordings = [Wording::Full, Wording::Reason, Wording::Cause];
+    let mut forms = [true, false].map(|has_opening| wordings.map(|it| (has_opening, it))).concat();
+    if matches!(effect.delta.measure.concern(), Concern::LostData | Concern::WrongData) {
+        forms.insert(1, (false, Wording::Full));
+    }
+    forms
 }
 
 /// A text after the words for the reader's change, if both fit.

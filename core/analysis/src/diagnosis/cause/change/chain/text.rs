@@ -44,6 +44,25 @@ impl Reference {
     }
 }
 
+/// The words that join the effect to the threads or connections that its victims wait for.
+fn queue_reference(id: &str, main: &MainCause, links: &Links) -> Option<(&'static str, Reference)> {
+    let mechanism = main.part.cause.mechanism;
+    let victims = split_metric_id(id).1;
+    let holders = links.holdings.iter().find(|holding| !holding.work.is_empty());
+    let is_bystander = victims.zip(holders).is_some_and(|(name, holders)| {
+        !holders.work.iter().any(|(Work::Requests(held) | Work::Events(held))| held == name)
+    });
+    match (mechanism.delay(), main.harm) {
+        (_, Some(harm)) if !matches!(harm, Harm::Failures | Harm::Fallbacks) => None,
+        (Some(Delay::Queue), _) if is_bystander => Some(("", Reference::Shared("threads"))),
+        (Some(Delay::Connection), _) if is_bystander => {
+            Some(("", Reference::Shared("connections")))
+        }
+        (Some(Delay::Queue), Some(_)) => Some(("as a result,", Reference::Threads)),
+        _ => None,
+    }
+}
+
 impl Profile {
     pub(super) fn describe(&self, id: &str, main: &MainCause, links: &Links) -> Story {
         let mechanism = main.part.cause.mechanism;
@@ -96,20 +115,7 @@ impl Profile {
             self.duration_clause(id, main, reference)
                 .unwrap_or_else(|| self.harm_clause(id, main, links, (ending, reference)))
         };
-        let victims = split_metric_id(id).1;
-        let holders = links.holdings.iter().find(|holding| !holding.work.is_empty());
-        let is_bystander = victims.zip(holders).is_some_and(|(name, holders)| {
-            !holders.work.iter().any(|(Work::Requests(held) | Work::Events(held))| held == name)
-        });
-        let queued_effect = match (mechanism.delay(), main.harm) {
-            (_, Some(harm)) if !matches!(harm, Harm::Failures | Harm::Fallbacks) => None,
-            (Some(Delay::Queue), _) if is_bystander => Some(("", Reference::Shared("threads"))),
-            (Some(Delay::Connection), _) if is_bystander => {
-                Some(("", Reference::Shared("connections")))
-            }
-            (Some(Delay::Queue), Some(_)) => Some(("as a result,", Reference::Threads)),
-            _ => None,
-        };
+        let queued_effect = queue_reference(id, main, links);
         Story {
             causes,
             effect: effect(if is_own_root { Reference::Cause } else { Reference::Nothing }),

@@ -1,0 +1,66 @@
+// The map of weak points: its cells, their incidents, and the changes that clear them.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { deflateRawSync } from "node:zlib";
+import { afterRun, button, cells, shows, violations } from "../page.mjs";
+
+/** @import { Page } from "playwright-core" */
+/** @import { World } from "../harness.mjs" */
+
+/** Only Review requests use Ratings, but all share the threads of the API. */
+const DESIGN = {
+  v: 1,
+  duration: "15s",
+  requests: { review: { weight: 1 }, order: { weight: 1 } },
+  nodes: {
+    users: { kind: "client" },
+    api: { kind: "service", label: "API", threads: 4, handlers: { review: [{ call: "reviews" }], order: [{ work: "20ms" }] } },
+    reviews: { kind: "service", label: "Ratings", handlers: { any: [{ work: "1ms" }] } },
+  },
+  workload: { users: { loop: "open", to: "api", rate: "20/s", mix: { requests: ["review", "order"] } } },
+  slos: ["availability >= 90%", "p99 <= 1s"],
+};
+
+const LINK = `#s1=${deflateRawSync(JSON.stringify(DESIGN)).toString("base64url")}`;
+
+/** Waits until every cell has its result. @param {Page} page */
+async function reviewed(page) {
+  await shows(page.locator(".because:not(.is-pending)"), /If Ratings hangs/);
+  await shows(page.locator(".c-survey"), /a failure to watch it/);
+  return page;
+}
+
+/** @type {Record<string, (world: World) => Promise<void>>} */
+export const tests = {
+  "the cells are those of `report`, and the keyboard plays one": async (world) => {
+    const page = await reviewed(await world.open(LINK));
+    const env = { ...process.env, PATH: process.env.NETSPLIT_PROGRAMS };
+    const report = execFileSync("netsplit", ["report", LINK, "--fixes", "0", "--json"], { env, encoding: "utf8" });
+    const expected = JSON.parse(report).cells;
+    assert.equal(await cells(page).count(), expected.length);
+    for (const { part, failure, words } of expected) {
+      const name = (await cells(page, `${part}:${failure}`).textContent()) ?? "";
+      assert.ok(name.replaceAll("\u00a0", " ").includes(words || "no harm"), `${name} instead of ${words}`);
+    }
+    assert.deepEqual(await violations(page), []);
+    await cells(page, "api:crash").focus();
+    await page.keyboard.press("ArrowRight");
+    await shows(page.locator(".because"), /If API hangs/);
+    await afterRun(page, () => page.keyboard.press("Enter"));
+    await shows(page.locator(".c-trial"), /Keep this incident/);
+    await page.goBack();
+    await cells(page).first().waitFor();
+  },
+
+  "on a phone, a change is ticked and applied": async (world) => {
+    const page = await reviewed(await world.open(LINK, { viewport: { width: 390, height: 844 }, hasTouch: true }));
+    await button(page, "Find fixes").tap();
+    await page.locator(".c-changes input:checked").first().waitFor();
+    await shows(page.locator(".because:not(.is-pending)"), /With the changes/);
+    assert.deepEqual(await violations(page), []);
+    await afterRun(page, () => button(page, "Apply").tap());
+    await page.locator(".c-changes").waitFor({ state: "detached" });
+    await cells(page, "reviews:hang").filter({ hasNotText: "spreads" }).waitFor();
+  },
+};
