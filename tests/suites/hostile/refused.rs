@@ -116,6 +116,7 @@ fn oversized_scenarios_are_refused() {
         (json!({ "nodes": repeated_nodes(201, &store) }), "nodes", "nodes, found 201"),
         (json!({ "nodes": nodes }), "nodes", "found 2203"),
         (json!({ "faults": vec![fault; 1001] }), "faults", "found 1001"),
+        (json!({ "objectives": vec!["p99 <= 1s"; 501] }), "objectives", "500 SLOs, found 501"),
         (too_many_links, "calls.app->c", "at most 100000 links"),
     ] {
         assert_refused(&json!({ "set": changes, "at": path, "says": [phrase, "expected"] }));

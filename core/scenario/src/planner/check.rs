@@ -21,6 +21,8 @@ const MAX_PROCESSES: u32 = 2000;
 const MAX_REQUEST_TYPES: usize = 200;
 /// The maximum number of faults.
 pub(crate) const MAX_FAULTS: usize = 1000;
+/// The maximum number of SLOs.
+const MAX_SLOS: usize = 500;
 
 /// Reports all cross-field errors in a scenario. Individual values have already passed their range checks.
 pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
@@ -73,6 +75,10 @@ fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
             &Path::root().child("faults"),
             format!("expected at most {MAX_FAULTS} faults, found {count}"),
         );
+    }
+    if scenario.objectives.len() > MAX_SLOS {
+        let problem = format!("expected at most {MAX_SLOS} SLOs, found {}", scenario.objectives.len());
+        issues.add(&Path::root().child("objectives"), problem);
     }
 }
 
