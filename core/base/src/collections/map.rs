@@ -11,6 +11,9 @@ use super::iter::{Iter, IterMut};
 /// The size at which a chunk is split. An insertion or removal moves at most this much memory.
 const CHUNK_BYTES: usize = 2048;
 
+/// Most keys are ids or times, so most searches end in the last few chunks. This many are tried before the others.
+const RECENT_CHUNKS: usize = 3;
+
 /// An ordered map in a sorted vector. A large map is split into chunks, so that an insertion does not move every entry.
 ///
 /// The list of chunks is itself a vector. Prefer a B-tree for many millions of entries in random order.
@@ -284,12 +287,13 @@ impl<K: Ord, V> SortedMap<K, V> {
     {
         let mut chunk = 0;
         let mut end = self.leading_chunks.len();
+        let mut middle = end.saturating_sub(RECENT_CHUNKS + 1);
         while chunk < end {
-            let middle = (chunk + end) >> 1;
             match self.leading_chunks[middle].last() {
                 Some((last, _)) if last.borrow() < key => chunk = middle + 1,
                 _ => end = middle,
             }
+            middle = (chunk + end) >> 1;
         }
         let entries = self.chunk(chunk);
         let mut index = 0;

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::collections::SortedMap;
+use netsplit_base::collections::{SortedMap, UnorderedMap};
 use netsplit_base::random::RandomKey;
 use netsplit_machines::transactions::two_phase;
 use slotmap::{SecondaryMap, SlotMap};
@@ -38,9 +38,9 @@ pub(crate) struct Calls {
     /// Results that drivers have not received yet.
     undelivered_results: VecDeque<OutboundResult>,
     /// The lineage (retry identity) of each ended call whose request may still arrive. It is kept here because it does not fit in a packet.
-    ended_lineages: SortedMap<CallId, RandomKey>,
+    ended_lineages: UnorderedMap<CallId, RandomKey>,
     /// The route of each asynchronous call that has timed out, while its callee may still finish the work.
-    pub(crate) timed_out: SortedMap<CallId, u16>,
+    pub(crate) timed_out: UnorderedMap<CallId, u16>,
     /// The connections that each task holds between its calls, with their routes. A crash leaves stale entries, which are never read.
     pub(crate) held_connections: SecondaryMap<TaskId, Vec<(u16, Permits)>>,
     pub(crate) write_ordinals: WriteOrdinals,
@@ -68,8 +68,8 @@ impl Calls {
                 usage.is_async || matches!(op, Op::Async(_) | Op::Publish { .. })
             }),
             undelivered_results: VecDeque::new(),
-            ended_lineages: SortedMap::new(),
-            timed_out: SortedMap::new(),
+            ended_lineages: UnorderedMap::default(),
+            timed_out: UnorderedMap::default(),
             may_repeat: plan.settings.iter().any(|settings| settings.may_repeat()),
             may_duplicate: profiles.any(|profile| profile.duplicate > 0.0),
         }

@@ -17,7 +17,7 @@
 mod barrier;
 mod handlers;
 
-use netsplit_base::collections::SortedMap;
+use netsplit_base::collections::{SortedMap, UnorderedMap};
 use netsplit_base::random::RandomKey;
 use netsplit_machines::transactions::saga::{Effect, IdempotencyKey};
 
@@ -34,7 +34,7 @@ use crate::vocabulary::Outcome;
 #[derive(Default)]
 pub(crate) struct SagaSteps {
     /// The saga step of each call. Includes ended calls, whose requests may still arrive.
-    context_by_call: SortedMap<CallId, StepContext>,
+    context_by_call: UnorderedMap<CallId, StepContext>,
     steps: SortedMap<IdempotencyKey, StepState>,
     pairings: Pairings,
     /// The newest timeline (leadership epoch) of each database, by node index.

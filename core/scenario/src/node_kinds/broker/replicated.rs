@@ -5,7 +5,7 @@
 //!                                   entries of earlier terms are committed, so delivery starts
 //! ```
 
-use netsplit_base::collections::SortedSet;
+use netsplit_base::collections::{SortedSet, UnorderedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{
     Driver, Effect, MachineSettings, Protocol, Replica, Runtime, TaskId, TimerKey, Timers,
@@ -183,7 +183,7 @@ pub(super) struct LogProcess {
 struct PublishedCalls {
     /// The term in which the calls were read from the log.
     term: u64,
-    calls: SortedSet<CallId>,
+    calls: UnorderedSet<CallId>,
 }
 
 impl LogProcess {

@@ -5,7 +5,7 @@ mod recovery;
 
 use std::ops::Range;
 
-use netsplit_base::collections::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, UnorderedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::packet::{CallId, Packet, Request};
@@ -33,7 +33,7 @@ pub(super) struct BrokerDriver {
     retention: RetentionTracker,
     log: Log,
     /// The publish calls seen so far, for the idempotent producer. A replicated log keeps its own set.
-    seen_publish_calls: SortedSet<CallId>,
+    seen_publish_calls: UnorderedSet<CallId>,
     /// The purpose of each running timer, by generation.
     timer_purposes: SortedMap<u32, TimerPurpose>,
     timer_generation: u32,
@@ -85,7 +85,7 @@ impl BrokerDriver {
             settings,
             subscriptions_by_topic,
             events: SortedMap::new(),
-            seen_publish_calls: SortedSet::new(),
+            seen_publish_calls: UnorderedSet::default(),
             timer_purposes: SortedMap::new(),
             timer_generation: 0,
             last_event_number: 0,
