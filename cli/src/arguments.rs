@@ -187,7 +187,7 @@ pub(crate) struct Run {
     /// Also prints every verdict, metric, node, route and notice.
     #[arg(long, short)]
     pub(crate) verbose: bool,
-    /// Skips the reruns that find the trigger and a fix of each failed SLO, and that repeat doubtful passes on other seeds. The Impact stays.
+    /// Skips the reruns that find the trigger and a fix of each failed SLO. The Impact and the further seeds stay.
     #[arg(long)]
     pub(crate) no_diagnosis: bool,
     /// Prints JSON. Values are in seconds, ratios from 0 to 1, dollars and counts.

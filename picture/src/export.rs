@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, OnceLock};
 
+use netsplit_analysis::diagnosis::{Profile, measure_causes};
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Instant;
 use netsplit_replay::figures::architecture::blueprint::{Blueprint, LabelChange};
@@ -45,6 +46,8 @@ pub struct Renderer<'a> {
     pub(crate) widens: bool,
     diagram: OnceLock<Diagram>,
     pub(crate) highlight: Highlight,
+    /// The causes of the run, if they are known. Otherwise a figure measures them.
+    pub(crate) profile: Option<&'a Profile>,
     /// The time axes of all sides, if the run is one side of a race.
     pub(crate) axes: Vec<TimeMap>,
     /// The loop of a poster, and the callouts that its screen has.
@@ -84,6 +87,7 @@ impl<'a> Renderer<'a> {
             crops_design: false,
             diagram: OnceLock::new(),
             highlight: Highlight::default(),
+            profile: None,
             axes: Vec::new(),
             callout: None,
             beats: Beats::default(),
@@ -176,7 +180,10 @@ impl<'a> Renderer<'a> {
 
     /// The content of a figure other than the diagram.
     pub(crate) fn snapshot(&self, query: &Query, at: f64) -> Option<Figure> {
-        netsplit_analysis::diagnosis::measure_causes(&self.replay, self.run);
+        match self.profile {
+            Some(profile) => profile.annotate(&self.replay),
+            None => measure_causes(&self.replay, self.run),
+        }
         self.replay.set_highlight(&self.highlight);
         self.replay.figure_for(query, Instant::from_secs(at))
     }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use netsplit_analysis::diagnosis::Profile;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_labs::link::baseline::reference_run;
@@ -60,6 +61,8 @@ pub struct LinkedScreen {
     pub(crate) design: Arc<Design>,
     /// The results before the last change.
     pub(crate) earlier: Option<Summary>,
+    /// The causes of each side's run, if the finding has measured them.
+    pub(crate) profiles: Vec<Option<Arc<Profile>>>,
     /// True if the statement stays while the cursor is outside the loop.
     pub(crate) is_about_whole_run: bool,
     /// The cells, if the screen shows them.
@@ -171,7 +174,13 @@ impl LinkedScreen {
         let worst = sides[worst_run(summaries.iter().copied(), options.metrics.first())];
         let before = earlier.filter(|_| results.are_compared(&options));
         let before = before.map(|(document, seed)| (document, *seed));
-        let finding = Finder::default().find_since(worst.document, worst.run, before, &options)?;
+        let mut finder = Finder::default();
+        if let Some(((document, _), run)) = before.zip(earlier_run.as_ref()) {
+            finder.add(document, run);
+        }
+        let finding = finder.find_since(worst.document, worst.run, before, &options)?;
+        let profiles: Vec<_> =
+            sides.iter().map(|side| finder.profile(side.document, side.seed)).collect();
         results.progress = Progress::Explained;
         results.finding = Some((&options, &finding));
         results.metrics.clone_from(&finding.metrics);
@@ -181,12 +190,13 @@ impl LinkedScreen {
         results.cursor = f64::INFINITY;
         let elsewhere = Screen::of(&view, &lesson, &results).statement;
         results.cursor = link.at.unwrap_or(finding.clip.still);
-        let screen = complete(&view, &lesson, results, sides)?;
+        let screen = complete(&view, &lesson, results, (sides, &profiles))?;
         Ok(Self {
             screen,
             speed: finding.clip.speed(&lesson.design.outline),
             finding,
             design: designs.link.second.as_ref().unwrap_or(&designs.link.first).0.clone(),
+            profiles,
             earlier: earlier_run.map(|run| run.summary),
             is_about_whole_run: !matches!(elsewhere, Statement::Headline(_)),
             weak_points,
@@ -213,7 +223,7 @@ fn complete(
     view: &View,
     lesson: &Lesson<'_>,
     results: Results<'_>,
-    sides: &[Side<'_>],
+    (sides, profiles): (&[Side<'_>], &[Option<Arc<Profile>>]),
 ) -> Result<Screen, Issues> {
     let screen = Screen::of(view, lesson, &results);
     match (sides, results.finding) {
@@ -227,6 +237,7 @@ fn complete(
                 .filter(|_| is_story_run);
             let figure = screen.is_elsewhere.then(|| {
                 let mut renderer = Renderer::new(side.document, side.run, None, None).ok()?;
+                renderer.profile = profiles[0].as_deref();
                 renderer.highlight = finding.highlight().clone();
                 let id = available_figure(&screen.figure, side.run);
                 renderer.snapshot(

@@ -44,16 +44,18 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let is_timed_out = start_deadline_timer(time_limit);
     let finished_run = simulate(plan, simulation, &is_timed_out);
     let mut settled_run = finished_run.clone();
-    {
-        let _progress = Progress::spinner("trying further seeds");
-        SeedCheck::settle(&mut settled_run, link.seed, &is_timed_out);
-    }
     let mut diagnosis = Diagnosis::default();
-    if !run.no_diagnosis {
-        diagnosis = diagnose(&link, &finished_run, Depth::Report, &is_timed_out);
-    } else if !is_timed_out() {
-        diagnosis = Diagnosis::minimal(&finished_run, link.seed);
-    }
+    let seed = link.seed;
+    let progress = rayon::in_place_scope(|scope| {
+        scope.spawn(|_| SeedCheck::settle(&mut settled_run, seed, &is_timed_out));
+        if !run.no_diagnosis {
+            diagnosis = diagnose(&link, &finished_run, Depth::Report, &is_timed_out);
+        } else if !is_timed_out() {
+            diagnosis = Diagnosis::minimal(&finished_run, seed);
+        }
+        Progress::spinner("trying further seeds")
+    });
+    drop(progress);
     if let Some(seed) = witness_seed(&settled_run.summary)
         && !run.no_diagnosis
         && run.sample.is_none()

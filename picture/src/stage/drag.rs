@@ -93,6 +93,7 @@ impl Stage {
         self.linked.earlier = None;
         self.linked.screen.operation = None;
         self.linked.screen.callout = Callout::All;
+        self.linked.profiles.fill(None);
         let originals = std::mem::take(&mut self.panels);
         let mut drag = Drag { pictures: Vec::new(), start: 0, skipped: Vec::new() };
         for value in (0..=stops.last()).map(|position| stops.value(position)) {

@@ -208,9 +208,10 @@ impl Stage {
         };
         let wanted = if self.view.allows_figure() { &screen.figure } else { DIAGRAM };
         let mut sides = Vec::new();
-        for panel in &self.panels {
+        for (panel, profile) in self.panels.iter().zip(&self.linked.profiles) {
             let mut renderer =
                 Renderer::new(&panel.document, &panel.run, Some(room.width), room.height)?;
+            renderer.profile = profile.as_deref();
             renderer.widens = room.widens;
             renderer.crops_design = room.height.is_none() && times.instants.len() == 1;
             renderer.highlight = panel.highlight.clone();

@@ -34,7 +34,8 @@ fn the_sliced_review_of_the_page_equals_that_of_the_command() {
     diagnosis.review_and_experiment(&document, (&run, 1), &run_jobs, &|| false);
     assert!(diagnosis.review.impact.is_some());
     let mut job = ReviewJob::new(run, 1);
-    let sliced = std::iter::repeat_with(|| job.advance(5000)).flatten().next();
+    let mut store = netsplit_analysis::experiment::store::RunStore::default();
+    let sliced = std::iter::repeat_with(|| job.advance(5000, &mut store)).flatten().next();
     assert_eq!(sliced, Some(diagnosis.review));
 }
 

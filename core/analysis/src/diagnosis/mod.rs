@@ -11,6 +11,7 @@ pub(crate) mod goal;
 pub(crate) mod reruns;
 pub mod review;
 pub mod sliced;
+mod sliced_reruns;
 pub mod trigger;
 
 use netsplit_base::summary::{CheckOutcome, Summary};

@@ -2,9 +2,7 @@
 //!
 //! It leaves out the fix, whose search would enlarge the page's binary.
 
-use std::cell::OnceCell;
-
-use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::simulation::Progress;
 use netsplit_scenario::evaluation::defaults::symptom_ids;
@@ -14,10 +12,10 @@ use netsplit_scenario::scenario::Document;
 use super::TRIGGER_BUDGET_RATIO;
 use super::cause::change::{CauseChain, FocusedProfiler};
 use super::check::Check;
+use super::sliced_reruns::SlicedReruns;
 use super::trigger::{ClearedFaults, TriggerSearch, Triggers};
 use crate::diagnosis::answer::{EXPERIMENT_EVENT_BUDGET, MAX_EVENTS_TO_TRACE};
-use crate::experiment::store::{Detail, PlannedRun, RunKey, RunStore};
-use crate::guidance::simulator::planning_events;
+use crate::experiment::store::RunStore;
 
 /// Why a run fails its first failed SLO, or else has its worst symptom.
 #[derive(Clone, Debug)]
@@ -50,10 +48,7 @@ pub struct DiagnosisJob {
     symptoms: Vec<String>,
     profiler: Option<FocusedProfiler>,
     is_traced: bool,
-    /// Simulates the reruns, which thus displace none of the caller's runs.
-    store: RunStore,
-    reruns: Vec<(RunKey, Summary)>,
-    pending: Option<PlannedRun>,
+    reruns: SlicedReruns,
 }
 
 impl DiagnosisJob {
@@ -67,46 +62,35 @@ impl DiagnosisJob {
             run,
             seed,
             symptoms,
-            store: RunStore::for_studies(),
-            reruns: Vec::new(),
-            pending: None,
+            reruns: SlicedReruns::default(),
         })
     }
 
     /// Simulates up to `events` events, and returns the diagnosis once it is complete. `document` must be the design of the run.
-    pub fn advance(&mut self, document: &Document, events: u32) -> Option<RunDiagnosis> {
+    pub fn advance(
+        &mut self,
+        document: &Document,
+        events: u32,
+        store: &mut RunStore,
+    ) -> Option<RunDiagnosis> {
         if let Some(profiler) = self.profiler.as_mut().filter(|_| !self.is_traced) {
             self.is_traced = profiler.advance(events) == Progress::Ended;
             return None;
         }
-        if let Some(run) = &self.pending {
-            let summary = self.store.advance(run, Detail::Summary, events)?.summary.take()?;
-            self.reruns.push((run.key.clone(), summary));
+        if self.reruns.advance(events, store) == Progress::Running {
+            return None;
         }
-        let missing = OnceCell::new();
-        let failures = self.search_triggers(document, &missing);
-        self.pending = missing.into_inner();
-        self.pending.is_none().then(|| self.finish(&failures))
+        let failures = self.search_triggers(document, store);
+        self.reruns.are_complete().then(|| self.finish(&failures))
     }
 
-    /// Each failed SLO with its triggers. They are valid only if no rerun is reported as `missing`.
-    fn search_triggers(
-        &self,
-        document: &Document,
-        missing: &OnceCell<PlannedRun>,
-    ) -> Vec<(Check, Triggers)> {
+    /// Each failed SLO with its triggers. They are valid only if no rerun is pending afterwards.
+    fn search_triggers(&self, document: &Document, store: &RunStore) -> Vec<(Check, Triggers)> {
         let Run { plan, summary, .. } = &self.run;
-        let spent: u64 =
-            self.reruns.iter().map(|(key, rerun)| planning_events(key) + rerun.events).sum();
-        let is_affordable =
-            ((spent + summary.events) as f64) <= TRIGGER_BUDGET_RATIO * EXPERIMENT_EVENT_BUDGET;
+        let events = self.reruns.spent_events() + summary.events;
+        let is_affordable = events as f64 <= TRIGGER_BUDGET_RATIO * EXPERIMENT_EVENT_BUDGET;
         let rerun = |document: &Document, seed| {
-            let key = RunKey::of(document, seed);
-            let known = self.reruns.iter().find(|(other, _)| *other == key);
-            if known.is_none() && is_affordable && missing.get().is_none() {
-                missing.set(self.store.plan(document, seed).ok()?).ok()?;
-            }
-            known.map(|(_, summary)| summary.clone())
+            Some(self.reruns.get((document, seed), is_affordable, store)?.summary.clone())
         };
         let failed =
             summary.objectives.iter().enumerate().filter(|(_, slo)| slo.holds == CheckOutcome::No);

@@ -2,6 +2,7 @@
 
 use std::slice::from_ref;
 
+use netsplit_base::collections::SortedSet;
 use netsplit_base::params::{Field, Issue, Issues, Path};
 use netsplit_scenario::editing::apply;
 use netsplit_scenario::planner::faults::has_service_time;
@@ -9,6 +10,9 @@ use netsplit_scenario::scenario::{ControlState, Document, Fault, FaultKind, Widg
 use serde_json::{Value, json};
 
 use netsplit_scenario::runner::plan;
+
+/// The parts whose faults are validated together. They stay well below the most faults that a scenario may have.
+const PARTS_PER_VALIDATION: usize = 50;
 
 /// Lists the faults that can be injected into `part`, which names a node, a process or a call. Each fault is scenario JSON
 /// with default settings and a start time of 0 s.
@@ -21,15 +25,47 @@ pub fn applicable_faults(document: &Document, part: &str) -> Vec<Value> {
     faults
 }
 
+/// The applicable faults of each part, of these kinds, none of which is `set`. Many parts share one validation of the scenario.
+pub(super) fn applicable_faults_of_kinds(
+    document: &Document,
+    parts: &[&str],
+    kinds: &[&str],
+) -> Vec<Vec<Value>> {
+    let of_batch = |parts: &[&str]| {
+        let mut faults: Vec<_> =
+            parts.iter().map(|part| faults_of_kinds(document, part, kinds, None)).collect();
+        let mut valid = compatible_subset(document, faults.concat()).into_iter().peekable();
+        for faults in &mut faults {
+            faults.retain(|fault| valid.next_if_eq(fault).is_some());
+        }
+        faults
+    };
+    parts.chunks(PARTS_PER_VALIDATION).flat_map(of_batch).collect()
+}
+
 fn candidate_faults(document: &Document, part: &str) -> Vec<Value> {
-    let setting = live_parameter_setting(document, part);
+    faults_of_kinds(
+        document,
+        part,
+        FaultKind::WORDS,
+        live_parameter_setting(document, part).as_ref(),
+    )
+}
+
+fn faults_of_kinds(
+    document: &Document,
+    part: &str,
+    kinds: &[&str],
+    setting: Option<&(String, Value)>,
+) -> Vec<Value> {
     let node = part.split('/').next().unwrap_or(part);
     let scenario = document.scenario().ok();
     let node = scenario.as_ref().and_then(|scenario| scenario.nodes.get(node));
     let fault_kinds = FaultKind::WORDS.iter();
     fault_kinds
+        .filter(|kind| kinds.contains(kind))
         .filter(|kind| **kind != "slow" || node.is_none_or(has_service_time))
-        .filter_map(|kind| build_fault(part, kind, setting.clone()))
+        .filter_map(|kind| build_fault(part, kind, setting.cloned()))
         .collect()
 }
 
@@ -41,10 +77,14 @@ fn compatible_subset(document: &Document, mut faults: Vec<Value>) -> Vec<Value> 
         fault_index.parse::<usize>().ok()?.checked_sub(existing_count)
     };
     while let Err(issues) = validate_with(document, &faults) {
-        match issues.0.iter().find_map(fault_index) {
-            Some(invalid_index) if invalid_index < faults.len() => faults.remove(invalid_index),
-            _ => return Vec::new(),
-        };
+        let invalid: SortedSet<_> = issues.0.iter().filter_map(fault_index).collect();
+        if invalid.first().is_none_or(|index| *index >= faults.len()) {
+            // Together they exceed a limit.
+            faults.retain(|fault| validate_with(document, from_ref(fault)).is_ok());
+            break;
+        }
+        let mut indices = 0..;
+        faults.retain(|_| indices.next().is_some_and(|index| !invalid.contains(&index)));
     }
     faults
 }
@@ -118,6 +158,27 @@ mod tests {
             let valid_together = compatible_subset(&document, valid_individually.clone());
             valid_individually.retain(|fault| validate_with(&document, from_ref(fault)).is_ok());
             assert_eq!(valid_together, valid_individually, "{part}");
+        }
+    }
+
+    #[test]
+    fn many_parts_have_the_faults_that_each_has_alone() {
+        let kinds =
+            ["crash", "pause", "flush", "cut", "slow", "latency", "loss", "errors", "clock"];
+        for preset in netsplit_labs::presets::all().iter().step_by(7) {
+            let document = preset.document();
+            let plan = plan(&document).unwrap();
+            let topology = &plan.shape.topology;
+            let nodes = topology.nodes.iter().map(|node| &*node.name);
+            let parts: Vec<_> =
+                nodes.chain(topology.routes.iter().map(|route| &*route.name)).collect();
+            for (part, faults) in
+                parts.iter().zip(applicable_faults_of_kinds(&document, &parts, &kinds))
+            {
+                let mut alone = applicable_faults(&document, part);
+                alone.retain(|fault| kinds.iter().any(|kind| fault["fault"] == *kind));
+                assert_eq!(faults, alone, "{part}");
+            }
         }
     }
 

@@ -20,6 +20,7 @@ use netsplit_replay::figures::Figure;
 use netsplit_replay::figures::cursor::Query;
 use netsplit_replay::replay::{Replay, narration};
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::harm_list::{HarmList, Work};
 use netsplit_scenario::evaluation::incident::is_incident_metric;
 use netsplit_scenario::runner::evaluate;
 use netsplit_scenario::scenario::built_in::is_lab;
@@ -30,9 +31,9 @@ use serde::{Deserialize, Serialize};
 use super::other_seeds::SeedFindings;
 use super::seeds::{Design, RunResults};
 use crate::diagnosis::cause::change::{Profile, Profiler};
-use crate::diagnosis::review::Review;
+use crate::diagnosis::review::{Rerun, Review};
 use crate::diagnosis::sliced::RunDiagnosis;
-use crate::guidance::simulator::Run as MeasuredRun;
+use crate::guidance::simulator::{Run as MeasuredRun, without_series};
 use crate::views::Viewer;
 
 /// Estimated bytes of a run's metrics, verdicts and figure.
@@ -103,7 +104,9 @@ impl PlannedRun {
 pub enum Detail {
     /// Its metrics and check outcomes. The simulation records no trace.
     Answers,
-    /// Also its charts and caveats. The simulation records no trace.
+    /// Its results and its harms, to compare another run with. The simulation records no trace.
+    Harms,
+    /// Its metrics, check outcomes, charts and caveats. The simulation records no trace.
     Summary,
     /// Also its recording, with the trace.
     Recording,
@@ -172,6 +175,8 @@ pub struct StoredRun {
     pub seed_findings: Option<SeedFindings>,
     /// The result of the last [`Self::draw`].
     pub picture: Option<Picture>,
+    /// See [`Detail::Harms`].
+    pub(crate) rerun: Option<Arc<Rerun>>,
     /// The results that advice and the search for a fix compare.
     measured: Option<Arc<MeasuredRun>>,
 }
@@ -180,6 +185,7 @@ impl StoredRun {
     fn has(&self, detail: Detail) -> bool {
         match detail {
             Detail::Answers => self.answers.is_some(),
+            Detail::Harms => self.rerun.is_some(),
             Detail::Summary => self.summary.is_some(),
             Detail::Recording => self.summary.is_some() && self.recorded.is_some(),
             Detail::Profile => {
@@ -203,8 +209,10 @@ impl StoredRun {
     }
 
     fn result_bytes(&self) -> usize {
+        let flows = self.rerun.iter().flat_map(|rerun| rerun.harms.flows.values());
+        let work_bytes = flows.map(|flow| flow.work.len()).sum::<usize>() * size_of::<Work>();
         let Some(summary) = &self.summary else {
-            return RESULT_BYTES;
+            return RESULT_BYTES + work_bytes;
         };
         let rows = summary.state_timelines.iter().flat_map(|timeline| &timeline.rows);
         let items = rows.map(|row| row.spans.len()).sum::<usize>()
@@ -213,7 +221,7 @@ impl StoredRun {
             + self.picture.as_ref().map_or(0, |picture| picture.frame.messages.len());
         let lines = summary.charts.iter().flat_map(|chart| &chart.lines);
         let chart_bytes: usize = lines.map(|line| size_of_val(line.values.as_slice())).sum();
-        RESULT_BYTES + items * ITEM_BYTES + chart_bytes
+        RESULT_BYTES + items * ITEM_BYTES + chart_bytes + work_bytes
     }
 }
 
@@ -324,7 +332,7 @@ impl RunStore {
             let is_traced = detail >= Detail::Recording;
             let task = self.task.take();
             let task = task.filter(|task| task.run.key == run.key && task.is_traced >= is_traced);
-            let task = task.unwrap_or_else(|| self.start(run, is_traced));
+            let task = task.unwrap_or_else(|| self.start(run, detail));
             self.task = self.resume(task, detail, events);
         }
         self.get(&run.key, detail)
@@ -415,13 +423,15 @@ impl RunStore {
         &mut self.runs[index].1
     }
 
-    fn start(&mut self, run: &PlannedRun, is_traced: bool) -> Task {
-        let seed = run.key.seed;
+    fn start(&mut self, run: &PlannedRun, detail: Detail) -> Task {
+        let (seed, is_traced) = (run.key.seed, detail >= Detail::Recording);
         let stage = match self.find(&run.key).map(|stored| (&stored.recorded, &stored.summary)) {
-            Some((Some(recorded), None)) => Stage::Evaluate(Arc::clone(&recorded.recording)),
-            Some((Some(RecordedRun { plan, recording, .. }), Some(summary))) => {
+            Some((Some(RecordedRun { plan, recording, .. }), Some(summary)))
+                if detail == Detail::Profile =>
+            {
                 Stage::Profile(Box::new(Profiler::new(plan, recording, summary.clone(), seed)))
             }
+            Some((Some(recorded), _)) => Stage::Evaluate(Arc::clone(&recorded.recording)),
             _ => {
                 let level = if is_traced { Level::Full } else { Level::Totals };
                 let plan = Arc::clone(&run.plan);
@@ -449,7 +459,12 @@ impl RunStore {
                 Stage::Profile(profiler)
             }
             Stage::Evaluate(recording) => {
-                self.evaluate(&task.run, &recording, detail > Detail::Answers || task.is_traced);
+                let is_shown = task.is_traced && detail != Detail::Harms;
+                self.evaluate(
+                    &task.run,
+                    &recording,
+                    if is_shown { Detail::Summary } else { detail },
+                );
                 if task.is_traced {
                     let recorded = RecordedRun::new(&task.run.plan, recording);
                     self.entry(&task.run.key).recorded = Some(recorded);
@@ -462,7 +477,8 @@ impl RunStore {
     }
 
     /// Evaluation reads no trace, so a run that is repeated for its trace keeps its summary.
-    fn evaluate(&mut self, run: &PlannedRun, recording: &Recording, needs_summary: bool) {
+    fn evaluate(&mut self, run: &PlannedRun, recording: &Recording, detail: Detail) {
+        let needs_summary = detail >= Detail::Summary;
         let facts = EvaluationContext::new(&run.plan, recording);
         let source = &run.plan.source;
         let shows_incident =
@@ -471,7 +487,10 @@ impl RunStore {
             skip_fault_free_run(&facts);
         }
         let stored = self.entry(&run.key);
-        if !needs_summary {
+        if detail == Detail::Harms {
+            let (summary, harms) = (without_series(evaluate(&facts)), HarmList::of(&facts));
+            stored.rerun = Some(Arc::new(Rerun { summary, harms }));
+        } else if !needs_summary {
             stored.answers = Some(Arc::new(Design::evaluate_facts(&facts, None)));
         } else if stored.summary.is_none() {
             let summary = stored.summary.insert(evaluate(&facts));
@@ -498,7 +517,10 @@ impl RunStore {
             |run| *run = StoredRun::default(),
         );
         self.runs.retain(|(_, run)| {
-            run.answers.is_some() || run.measured.is_some() || run.recorded.is_some()
+            run.answers.is_some()
+                || run.rerun.is_some()
+                || run.measured.is_some()
+                || run.recorded.is_some()
         });
     }
 

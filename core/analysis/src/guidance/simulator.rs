@@ -286,8 +286,8 @@ fn remove(document: &mut Document, path: &str) {
     }
 }
 
-/// Removes the charts, curves, timelines and topology from a summary. They are large, and lint does not read them.
-fn without_series(summary: Summary) -> Summary {
+/// Removes the charts, curves, timelines and topology from a summary. They are large, and no comparison reads them.
+pub(crate) fn without_series(summary: Summary) -> Summary {
     Summary {
         charts: Vec::new(),
         topology: netsplit_base::topology::Topology::default(),

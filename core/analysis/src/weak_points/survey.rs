@@ -10,7 +10,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::Level;
-use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::fault_free::{SharedFaultFreeRun, skip_fault_free_run};
 use netsplit_scenario::evaluation::harm_list::{HarmList, Victim};
 use netsplit_scenario::results::{Damage, Declaration};
 use netsplit_scenario::runner::{self, Run};
@@ -42,8 +42,22 @@ pub struct Survey {
     incidents: Incidents,
     pub(super) usage: Usage,
     pub(super) calm: Rerun,
-    /// The calm run for each longer duration that an incident may need.
-    longer_calms: Vec<(Span, OnceLock<Option<Rerun>>)>,
+    /// One for each duration that an incident may need.
+    baselines: Vec<Baseline>,
+}
+
+/// The runs that all cells of one duration and seed are compared with. Each is simulated on first use.
+#[derive(Default)]
+struct Baseline {
+    duration: Span,
+    calm: OnceLock<Option<Rerun>>,
+    fault_free: SharedFaultFreeRun,
+}
+
+impl Baseline {
+    fn of(duration: Span) -> Self {
+        Self { duration, ..Self::default() }
+    }
 }
 
 impl Survey {
@@ -68,7 +82,7 @@ impl Survey {
         Ok(Self {
             usage: Usage::of(&scenario, &plan, &recording),
             calm: Rerun { summary, harms },
-            longer_calms: durations.into_iter().map(|it| (it, OnceLock::new())).collect(),
+            baselines: durations.into_iter().map(Baseline::of).collect(),
             design,
             plan,
             seed,
@@ -123,7 +137,7 @@ impl Survey {
     /// Lets the incidents of another design's cells share their calm runs too.
     pub(super) fn with_calm_runs_for(mut self, cells: &[Cell]) -> Self {
         let durations = distinct(cells.iter().map(|cell| cell.incident.timing.duration));
-        self.longer_calms.extend(durations.into_iter().map(|it| (it, OnceLock::new())));
+        self.baselines.extend(durations.into_iter().map(Baseline::of));
         self
     }
 
@@ -152,24 +166,27 @@ impl Survey {
         let Ok(plan) = runner::plan(&scenario) else {
             return Cell::not_tested(incident, seed, Untested::Impossible);
         };
-        let (run, harms) = simulate(&Arc::new(plan), seed, Level::Totals);
+        let duration = incident.timing.duration;
+        let unshared = Baseline::of(duration);
+        let mut shared = self.baselines.iter().filter(|_| seed == self.seed);
+        let baseline = shared.find(|it| it.duration == duration).unwrap_or(&unshared);
+        let (run, harms) =
+            simulate_with(&Arc::new(plan), seed, Level::Totals, &baseline.fault_free);
         let judge = |calm: Option<&Rerun>| {
             let calm = calm.filter(|_| run.summary.truncated.is_none())?;
             let impact = Impact::of_last_fault(&scenario, (&run, &harms), calm)?;
             Some(self.judge(incident, seed, (&run, &harms), &calm.summary, impact))
         };
-        let duration = incident.timing.duration;
         let simulate_calm = || {
             let plan = runner::plan(&with_duration(&self.design, duration)).ok()?;
             let (Run { summary, .. }, harms) = simulate(&Arc::new(plan), seed, Level::Totals);
             summary.truncated.is_none().then_some(Rerun { summary, harms })
         };
-        let cached = self.longer_calms.iter().find(|(other, _)| *other == duration);
-        let cell = match cached.filter(|_| seed == self.seed) {
-            Some(_) if duration == self.plan.duration => judge(Some(&self.calm)),
-            Some((_, calm)) => judge(calm.get_or_init(simulate_calm).as_ref()),
-            None => judge(simulate_calm().as_ref()),
-        };
+        let cell = judge(if (duration, seed) == (self.plan.duration, self.seed) {
+            Some(&self.calm)
+        } else {
+            baseline.calm.get_or_init(simulate_calm).as_ref()
+        });
         let is_missed = run.summary.truncated.is_none()
             && !run.summary.faults.last().is_some_and(FaultSpan::is_ever_active);
         let reason = if is_missed { Untested::Impossible } else { Untested::Truncated };
@@ -270,9 +287,19 @@ impl Survey {
 }
 
 pub(super) fn simulate(plan: &Arc<Plan>, seed: u32, level: Level) -> (Run, HarmList) {
+    simulate_with(plan, seed, level, &SharedFaultFreeRun::default())
+}
+
+fn simulate_with(
+    plan: &Arc<Plan>,
+    seed: u32,
+    level: Level,
+    fault_free: &SharedFaultFreeRun,
+) -> (Run, HarmList) {
     let recording = Arc::new(runner::record(plan, seed, level));
     let facts = EvaluationContext::new(plan, &recording);
     skip_fault_free_run(&facts);
+    fault_free.offer_to(&facts);
     let (summary, harms) = (runner::evaluate(&facts), HarmList::of(&facts));
     (Run { plan: Arc::clone(plan), recording: Arc::clone(&recording), summary }, harms)
 }

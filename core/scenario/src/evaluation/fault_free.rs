@@ -1,7 +1,7 @@
 //! Reruns without faults: the baseline of the resilience verdicts, and the failures that a run would have had without its incident.
 
-use std::cell::Cell;
-use std::sync::Arc;
+use std::cell::{Cell, RefCell};
+use std::sync::{Arc, OnceLock};
 
 use netsplit_base::time::{Instant, SECOND, Span};
 use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
@@ -151,11 +151,31 @@ impl Rerun {
 }
 
 /// The run without any injected fault.
-pub(super) struct FaultFreeRun(pub(super) Option<Rerun>);
+pub(super) struct FaultFreeRun(pub(super) Option<Arc<Rerun>>);
 
 impl Derived for FaultFreeRun {
     fn of(facts: &EvaluationContext<'_>) -> Self {
-        Self(Rerun::with(facts, |_| None))
+        let shared = facts.get::<SharedSlot>().0.take();
+        Self(shared.0.get_or_init(|| Rerun::with(facts, |_| None).map(Arc::new)).clone())
+    }
+}
+
+/// The fault-free run of several runs that differ only in one crash, pause, slowdown or error rate. The first to need it simulates it.
+#[derive(Clone, Default)]
+pub struct SharedFaultFreeRun(Arc<OnceLock<Option<Arc<Rerun>>>>);
+
+impl SharedFaultFreeRun {
+    /// Makes the evaluation of a run use it.
+    pub fn offer_to(&self, facts: &EvaluationContext<'_>) {
+        facts.get::<SharedSlot>().0.replace(self.clone());
+    }
+}
+
+struct SharedSlot(RefCell<SharedFaultFreeRun>);
+
+impl Derived for SharedSlot {
+    fn of(_: &EvaluationContext<'_>) -> Self {
+        Self(RefCell::default())
     }
 }
 

@@ -77,7 +77,8 @@ fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
         );
     }
     if scenario.objectives.len() > MAX_SLOS {
-        let problem = format!("expected at most {MAX_SLOS} SLOs, found {}", scenario.objectives.len());
+        let problem =
+            format!("expected at most {MAX_SLOS} SLOs, found {}", scenario.objectives.len());
         issues.add(&Path::root().child("objectives"), problem);
     }
 }

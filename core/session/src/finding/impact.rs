@@ -2,28 +2,38 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::diagnosis::review::ReviewJob;
-use netsplit_analysis::experiment::store::StoredRun;
+use netsplit_analysis::diagnosis::review::{Review, ReviewJob};
+use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunStore, StoredRun};
 use netsplit_scenario::sentence::Sentence;
 
 use super::opening::run_of;
 
 /// The measurement of a run's Impact.
 #[derive(Default)]
-pub(super) struct ImpactJob(Option<Box<ReviewJob>>);
+pub(crate) struct ImpactJob(Option<Box<ReviewJob>>);
 
 impl ImpactJob {
-    /// Simulates up to `events` events. Returns true once `stored` has its Impact, or has none.
-    pub(super) fn advance(&mut self, seed: u32, stored: &mut StoredRun, events: u32) -> bool {
-        match &mut self.0 {
-            _ if stored.review.is_some() => {}
-            Some(job) => stored.review = job.advance(events).map(Arc::new),
-            None => match run_of(stored) {
-                Some(run) => self.0 = Some(Box::new(ReviewJob::new(run, seed))),
-                None => return true,
-            },
+    /// Simulates up to `events` events. Returns the review of the run once the store has it.
+    pub(crate) fn advance(
+        &mut self,
+        run: &PlannedRun,
+        store: &mut RunStore,
+        events: u32,
+    ) -> Option<Arc<Review>> {
+        if let Some(review) = store.peek(&run.key, Detail::Summary).and_then(|it| it.review.clone())
+        {
+            return Some(review);
         }
-        stored.review.is_some()
+        let Some(job) = &mut self.0 else {
+            let recorded = run_of(store.advance(run, Detail::Recording, events)?)?;
+            self.0 = Some(Box::new(ReviewJob::new(recorded, run.key.seed)));
+            return None;
+        };
+        let review = Arc::new(job.advance(events, store)?);
+        if let Some(stored) = store.get(&run.key, Detail::Summary) {
+            stored.review = Some(Arc::clone(&review));
+        }
+        Some(review)
     }
 }
 

@@ -24,7 +24,7 @@ mod change;
 pub mod clip;
 mod endings;
 mod example;
-mod impact;
+pub(crate) mod impact;
 mod mechanisms;
 pub mod opening;
 pub mod outcome;
@@ -37,7 +37,7 @@ mod witness;
 use std::sync::Arc;
 
 use netsplit_analysis::diagnosis::{Change, ChangeStudy, Profile, Scope};
-use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunStore};
+use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunKey, RunStore};
 use netsplit_base::caveat::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::sort;
@@ -268,6 +268,18 @@ impl Finder {
         self.find_since(document, run, before.map(|before| (before, seed_of(run))), brief)
     }
 
+    /// Adds a finished run of `document`, so that no finding simulates it again.
+    pub fn add(&mut self, document: &Document, run: &Run) {
+        let key = RunKey::of(document, seed_of(run));
+        self.store
+            .insert(&PlannedRun { key, plan: Arc::clone(&run.plan) }, Arc::clone(&run.recording));
+    }
+
+    /// The causes of a run, if a finding has measured them.
+    pub fn profile(&self, document: &Document, seed: u32) -> Option<Arc<Profile>> {
+        self.store.peek(&RunKey::of(document, seed), Detail::Profile)?.profile.clone()
+    }
+
     /// Like [`Self::find`], for an earlier run with its own seed.
     ///
     /// # Errors
@@ -347,10 +359,10 @@ impl FindingJob {
             inputs.change = ReadersChange::of(inputs, name, (&study.shown_run(1).plan, recording));
             study.opening = inputs.change.as_ref().map(|change| change.opening.clone());
         }
-        let run = (&inputs.document, study.shown_run(1).key.seed);
+        let run = study.shown_run(1);
         if inputs.needs_diagnosis(shown.summary.as_ref()?)
-            && !diagnosing.advance(run, shown, events)
-            || inputs.needs_impact() && !impact.advance(run.1, shown, events)
+            && !diagnosing.advance((&inputs.document, &run.key), store, events)
+            || inputs.needs_impact() && impact.advance(run, store, events).is_none()
         {
             return None;
         }

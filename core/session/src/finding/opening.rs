@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_analysis::diagnosis::CauseChain;
 use netsplit_analysis::diagnosis::sliced::{DiagnosisJob, RunDiagnosis};
 use netsplit_analysis::distinct::distinct;
-use netsplit_analysis::experiment::store::StoredRun;
+use netsplit_analysis::experiment::store::{Detail, RunKey, RunStore, StoredRun};
 use netsplit_base::sort;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -49,20 +49,26 @@ pub(super) enum Diagnosing {
 }
 
 impl Diagnosing {
-    /// Simulates up to `events` events. Returns true once `stored` has its diagnosis, or needs none.
+    /// Simulates up to `events` events. Returns true once the store has the diagnosis of a recorded run, or that needs none.
     pub(super) fn advance(
         &mut self,
-        (document, seed): (&Document, u32),
-        stored: &mut StoredRun,
+        (document, key): (&Document, &RunKey),
+        store: &mut RunStore,
         events: u32,
     ) -> bool {
+        let stored = store.peek(key, Detail::Recording);
         match self {
-            _ if stored.diagnosis.is_some() => *self = Self::Done,
+            _ if stored.is_some_and(|run| run.diagnosis.is_some()) => *self = Self::Done,
             Self::NotStarted => {
-                let job = run_of(stored).and_then(|run| DiagnosisJob::new(run, seed));
+                let job = stored.and_then(run_of).and_then(|run| DiagnosisJob::new(run, key.seed));
                 *self = job.map_or(Self::Done, |job| Self::Running(Box::new(job)));
             }
-            Self::Running(job) => stored.diagnosis = job.advance(document, events).map(Arc::new),
+            Self::Running(job) => {
+                let diagnosis = job.advance(document, events, store);
+                if let Some(stored) = store.get(key, Detail::Recording) {
+                    stored.diagnosis = diagnosis.map(Arc::new);
+                }
+            }
             Self::Done => {}
         }
         matches!(self, Self::Done)

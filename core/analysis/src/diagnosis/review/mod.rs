@@ -4,7 +4,7 @@ mod impact;
 mod impact_words;
 mod periods;
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use netsplit_base::summary::Summary;
 use netsplit_engine::observer::EvaluationContext;
@@ -20,8 +20,9 @@ pub use periods::Timing;
 
 use super::TRIGGER_BUDGET_RATIO;
 use super::answer::EXPERIMENT_EVENT_BUDGET;
-use crate::experiment::store::{Detail, PlannedRun, RunKey, RunStore};
-use crate::guidance::simulator::{Simulator, planning_events};
+use super::sliced_reruns::SlicedReruns;
+use crate::experiment::store::RunStore;
+use crate::guidance::simulator::Simulator;
 
 /// The events after which a review starts no further run. Every machine thus gives the same answer.
 const EVENT_BUDGET: f64 = TRIGGER_BUDGET_RATIO * EXPERIMENT_EVENT_BUDGET;
@@ -40,7 +41,7 @@ pub(crate) struct Rerun {
 }
 
 /// Simulates a design on a seed; `None` if that run is unavailable.
-type Runner<'a> = &'a dyn Fn(&Document, u32) -> Option<Rc<Rerun>>;
+type Runner<'a> = &'a dyn Fn(&Document, u32) -> Option<Arc<Rerun>>;
 
 impl Review {
     /// Reviews a run.
@@ -58,7 +59,7 @@ impl Review {
             let sample =
                 simulator.run_on_seed(std::slice::from_ref(document), other_seed).pop()??;
             let rerun = &sample.runs[0];
-            Some(Rc::new(Rerun { summary: Summary::clone(rerun), harms: rerun.harms().clone() }))
+            Some(Arc::new(Rerun { summary: Summary::clone(rerun), harms: rerun.harms().clone() }))
         };
         Self::with_runner((run, seed), &harms_of(run), &runner)
     }
@@ -86,64 +87,23 @@ pub struct ReviewJob {
     run: Run,
     seed: u32,
     baseline: HarmList,
-    /// Simulates the reruns, which thus displace none of the caller's runs.
-    store: RunStore,
-    reruns: Vec<(RunKey, Rc<Rerun>)>,
-    pending: Option<PlannedRun>,
+    reruns: SlicedReruns,
 }
 
 impl ReviewJob {
     /// Starts the review of a run with its seed.
     pub fn new(run: Run, seed: u32) -> Self {
-        Self {
-            baseline: harms_of(&run),
-            run,
-            seed,
-            store: RunStore::for_studies(),
-            reruns: Vec::new(),
-            pending: None,
-        }
+        Self { baseline: harms_of(&run), run, seed, reruns: SlicedReruns::default() }
     }
 
     /// Simulates up to `events` events, and returns the review once it is complete.
-    pub fn advance(&mut self, events: u32) -> Option<Review> {
-        if self.advance_rerun(events) == Progress::Running {
+    pub fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Review> {
+        if self.reruns.advance(events, store) == Progress::Running {
             return None;
         }
-        let missing = std::cell::OnceCell::new();
-        let spent: u64 = self
-            .reruns
-            .iter()
-            .map(|(key, rerun)| planning_events(key) + rerun.summary.events)
-            .sum();
-        let runner = |document: &Document, seed| {
-            let key = RunKey::of(document, seed);
-            let known = self.reruns.iter().find(|(other, _)| *other == key);
-            if known.is_none() && is_affordable(spent as f64, &self.run) && missing.get().is_none()
-            {
-                missing.set(self.store.plan(document, seed).ok()?).ok()?;
-            }
-            known.map(|(_, rerun)| Rc::clone(rerun))
-        };
+        let may_ask = is_affordable(self.reruns.spent_events() as f64, &self.run);
+        let runner = |document: &Document, seed| self.reruns.get((document, seed), may_ask, store);
         let review = Review::with_runner((&self.run, self.seed), &self.baseline, &runner);
-        self.pending = missing.into_inner();
-        self.pending.is_none().then_some(review)
-    }
-
-    fn advance_rerun(&mut self, events: u32) -> Progress {
-        let Some(run) = &self.pending else { return Progress::Ended };
-        let stored = self.store.advance(run, Detail::Recording, events);
-        let Some((recorded, summary)) =
-            stored.and_then(|run| run.recorded.take().zip(run.summary.take()))
-        else {
-            return Progress::Running;
-        };
-        let harms = harms_of(&Run {
-            plan: recorded.plan,
-            recording: recorded.recording,
-            summary: summary.clone(),
-        });
-        self.reruns.push((run.key.clone(), Rc::new(Rerun { summary, harms })));
-        Progress::Ended
+        self.reruns.are_complete().then_some(review)
     }
 }

@@ -8,7 +8,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_scenario::scenario::{Document, Scenario};
 use serde_json::{Value, json};
 
-use super::super::applicable_faults;
+use super::super::applicable_faults::applicable_faults_of_kinds;
 use super::coverage::{Coverage, TimeParameter};
 use super::timeouts::Timeout;
 
@@ -115,13 +115,12 @@ impl FaultSpace {
         let nodes = servers.iter().map(|node| (&node.name, process_names(node.processes())));
         let calls = topology.routes.iter().filter(|route| is_server(route.from));
         let calls = calls.map(|route| (&route.name, Vec::new()));
-        let targets = nodes.chain(calls).map(|(name, processes)| FaultTarget {
-            name: name.clone(),
-            processes,
-            faults: applicable_faults(document, name)
-                .into_iter()
-                .filter(is_searched_kind)
-                .collect(),
+        let parts: Vec<_> = nodes.chain(calls).collect();
+        let names: Vec<_> = parts.iter().map(|(name, _)| name.as_str()).collect();
+        let faults =
+            applicable_faults_of_kinds(document, &names, &severity_levels().map(|(kind, ..)| kind));
+        let targets = parts.into_iter().zip(faults).map(|((name, processes), faults)| {
+            FaultTarget { name: name.clone(), processes, faults }
         });
         let (zones, survivable_zones) = failure_domains(topology, &servers, &exists);
         let replica_groups = servers.iter().map(|node| process_names(node.member_processes()));
@@ -362,11 +361,6 @@ fn failure_domains(
 /// A permanent crash of the target's hosts.
 fn host_loss(target: &str) -> Value {
     json!({ "fault": "crash", "target": target, "scope": "host" })
-}
-
-/// True if a search tries faults of this kind.
-fn is_searched_kind(fault: &Value) -> bool {
-    severity_levels().iter().any(|(kind, ..)| fault["fault"] == *kind)
 }
 
 fn pick_random<T>(choices: &[T], draw: Draw) -> Option<&T> {

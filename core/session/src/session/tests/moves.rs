@@ -262,3 +262,42 @@ fn a_run_has_its_own_figure_whatever_was_requested_before() {
     };
     assert!(figure.name.matches("queue"));
 }
+
+#[test]
+fn a_screen_simulates_its_run_its_trace_and_the_run_without_the_incident_once_each() {
+    let design = |factor: u32, bound: &str| {
+        let document = Document::from_value(serde_json::json!({
+            "v": 1, "duration": "8s",
+            "nodes": {
+                "users": { "kind": "client" },
+                "app": { "kind": "service", "handlers": { "any": [{ "work": "5ms" }] } }
+            },
+            "workload": { "users": { "loop": "open", "to": "app", "rate": "40/s" } },
+            "faults": [{ "fault": "slow", "target": "app", "factor": factor, "at": "2s", "duration": "3s" }],
+            "slos": [format!("p99 <= {bound}")]
+        }));
+        ScenarioText::from(&document.unwrap())
+    };
+    for bound in ["20ms", "10s"] {
+        let mut session = Session::new();
+        // The second screen has another incident, and so the same run without it.
+        for (run, factor, total) in [(1, 10, 3), (2, 20, 5)] {
+            let scenario = design(factor, bound);
+            let request =
+                RunRequest { run, scenario: scenario.clone(), seed: 1, view: View::default() };
+            session.receive(Message::Run(request));
+            next_response(&mut session);
+            let scorecard = Some(crate::finding::ScorecardFocus { failed_slo: None });
+            let brief = FindingOptions { scorecard, ..FindingOptions::default() };
+            let key = FindingKey { run, before: None, variant: None, brief };
+            session.receive(Message::Find(FindingRequest {
+                key,
+                run: (scenario, 1),
+                before: None,
+            }));
+            let responses = drain_responses(&mut session);
+            assert!(responses.iter().any(|response| matches!(response, Response::Reviewed(..))));
+            assert_eq!(session.simulation_count(), total, "screen {run} with a bound of {bound}");
+        }
+    }
+}
