@@ -146,6 +146,11 @@ async function search() {
 }
 
 input.addEventListener("input", search);
+input.addEventListener("keydown", async ({ key, isComposing }) => {
+  if (key !== "Enter" || isComposing) return;
+  await search();
+  results.querySelector("a")?.click();
+});
 // Typing anywhere in the gallery searches it.
 addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   if (results.matches(".cards") && /^\S$/u.test(key) && !(ctrlKey || metaKey || altKey)) input.focus();

@@ -4,7 +4,7 @@ use netsplit_labs::presets::{LearningPath, family_title, learning_paths};
 use netsplit_picture::svg::escape_html;
 
 use crate::lab::{Lab, WIDE_SIZE};
-use crate::markup::{PageInfo, first_sentence, titled_page};
+use crate::markup::{PageInfo, titled_page};
 use crate::search::{self, Entry};
 
 const PAGE_INFO: PageInfo<'_> = PageInfo {
@@ -62,7 +62,7 @@ pub(crate) fn search_index(labs: &[Lab]) -> Vec<Entry> {
 /// Renders a featured lab as its question above its poster. `static/posters.js` animates the poster.
 fn featured_item(lab: &Lab) -> String {
     let id = &lab.gallery_entry.id;
-    let question = escape_html(&lab.question);
+    let question = escape_html(&lab.gallery_entry.question);
     format!(
         "      <li><a href=\"{id}/\">{question}<netsplit-poster><img src=\"../posters/{id}.svg#still\" alt=\"\"></netsplit-poster></a></li>\n"
     )
@@ -98,8 +98,8 @@ fn render_card(lab: &Lab) -> String {
     format!(
         "      <li><a href=\"{id}/\"><picture><source media=\"(prefers-color-scheme: dark)\" srcset=\"{id}.svg#dark\">\
          <img src=\"{id}.svg\" alt=\"\" width=\"{width}\" height=\"{height}\" loading=\"lazy\"></picture>{}</a><p>{}</p></li>\n",
-        escape_html(&lab.gallery_entry.title),
-        escape_html(first_sentence(&lab.gallery_entry.claim))
+        escape_html(&lab.gallery_entry.question),
+        escape_html(&lab.gallery_entry.title)
     )
 }
 
@@ -124,7 +124,10 @@ mod tests {
         }
         let featured = paths.split_once("Learning paths").unwrap().0;
         for lab in labs.iter().filter(|lab| FEATURED_LABS.contains(&&*lab.gallery_entry.id)) {
-            assert!(lab.question.ends_with('?') && featured.contains(&escape_html(&lab.question)));
+            assert!(
+                lab.gallery_entry.question.ends_with('?')
+                    && featured.contains(&escape_html(&lab.gallery_entry.question))
+            );
         }
         assert_eq!(featured.matches("../posters/").count(), FEATURED_LABS.len());
         for id in learning_paths().iter().flat_map(|path| path.labs) {

@@ -38,7 +38,6 @@ pub(crate) struct Lab {
     pub(crate) gallery_entry: GalleryEntry,
     /// The scenario as JSON.
     pub(crate) scenario_json: &'static str,
-    pub(crate) question: String,
     /// The heading of the first page of the introduction.
     pub(crate) first_heading: Option<String>,
     pub(crate) scenario: Arc<Scenario>,
@@ -110,6 +109,7 @@ impl Snapshot {
             id: preset.id.to_owned(),
             family: preset.family.to_owned(),
             title: scenario.title.clone(),
+            question: question(&document).to_owned(),
             claim: scenario.story.claim.clone(),
             controls: controls(&document, &document)
                 .into_iter()
@@ -134,7 +134,6 @@ impl Lab {
         Ok(Self {
             gallery_entry: listed,
             scenario_json: preset.text,
-            question: question(&preset.document()).to_owned(),
             scenario: scenario.map_err(|issues| format!("{}: {issues}", preset.id))?,
             first_heading: ResolvedPage::all(&document)
                 .into_iter()

@@ -115,7 +115,7 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
         let mut entry = serde_json::json!(lab.gallery_entry);
         entry["keywords"] = serde_json::json!(lab.scenario.story.keywords);
         if gallery::FEATURED_LABS.contains(&&*lab.gallery_entry.id) {
-            entry["featured"] = serde_json::json!(lab.question);
+            entry["featured"] = true.into();
         }
         entry
     };

@@ -106,7 +106,7 @@ fn head_metadata(lab: &Lab) -> String {
 
 /// Renders the title and the opening text as they appear in the app's simple view.
 fn intro(lab: &Lab, is_home: bool) -> String {
-    let (title, text) = match lab.first_heading.as_deref().unwrap_or(&lab.question) {
+    let (title, text) = match lab.first_heading.as_deref().unwrap_or(&lab.gallery_entry.question) {
         "" => (lab.gallery_entry.title.as_str(), introduction_pages(&lab.gallery_entry.claim)[0]),
         question => (lab.gallery_entry.title.split(':').next().unwrap_or_default(), question),
     };
@@ -210,9 +210,10 @@ mod tests {
             let title = escape_html(&lab.gallery_entry.title);
             assert!(page.contains(&format!("<title>{title} - Netsplit</title>")));
             assert!(
-                lab.question.ends_with('?')
-                    && page
-                        .contains(&escape_html(lab.introduction_text().unwrap_or(&lab.question))),
+                lab.gallery_entry.question.ends_with('?')
+                    && page.contains(&escape_html(
+                        lab.introduction_text().unwrap_or(&lab.gallery_entry.question)
+                    )),
                 "{}",
                 preset.id
             );

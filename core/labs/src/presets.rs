@@ -38,6 +38,8 @@ pub struct GalleryEntry {
     pub family: String,
     /// The lab's display title.
     pub title: String,
+    /// The question that the lab answers.
+    pub question: String,
     /// The lab's introduction (`story.claim`), which says what the lab demonstrates.
     pub claim: String,
     /// The display labels of the lab's controls (sliders and switches).

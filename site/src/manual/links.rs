@@ -7,6 +7,9 @@ use netsplit_labs::presets;
 use super::render::Page;
 use super::{CHANGELOG, page_folder, path_to_root};
 
+/// The page and the anchor of the section on serving the playground. On the site, another page's link to it opens the playground.
+const SERVING_SECTION: (&str, &str) = ("start", "open-the-playground");
+
 /// The destination of a link or an image.
 pub(super) enum LinkTarget {
     /// Another site.
@@ -59,6 +62,11 @@ impl LinkTarget {
         let root = path_to_root(page);
         match self {
             Self::External(url) => Some(url.clone()),
+            Self::Page { name, anchor }
+                if (&**name, &**anchor) == SERVING_SECTION && name != page =>
+            {
+                Some(root.to_owned())
+            }
             Self::Page { name, anchor } if anchor.is_empty() => {
                 Some(format!("{root}docs/{}", page_folder(name)))
             }

@@ -137,7 +137,8 @@ impl Manual {
         let search = search::form(root, "docs/", "Search the manual", "found");
         let body = format!(
             "  <div class=\"manual\">\n  <main>\n{redirects}{search}    <article id=\"content\">\n{}    </article>\n  </main>\n  \
-             <nav aria-label=\"Manual\">{sidebar}</nav>\n  </div>\n",
+             <nav aria-label=\"Manual\">{sidebar}</nav>\n  </div>\n  \
+             <script type=\"module\" src=\"{root}copy-code.js\"></script>\n",
             page.html
         );
         let opening_text = page.sections.first().map_or("", |section| section.text.trim());

@@ -35,6 +35,18 @@ export const tests = {
     assert.deepEqual(blocks.filter(([, , code]) => /<span[^>]* style=/.test(code)), []);
   },
 
+  "the manual copies its code, opens a search's first result, and leads to the playground": async (world) => {
+    const page = await withoutBlocks(world, {});
+    await page.addInitScript(() => (navigator.clipboard.writeText = async (text) => void (document.body.dataset.copied = text)));
+    await page.goto(world.address("docs/tutorial/"));
+    assert.equal(await page.getByRole("link", { name: "playground" }).first().evaluate((link) => link.href), world.address());
+    await page.getByRole("button", { name: "Copy" }).nth(1).click();
+    assert.equal(await page.locator("body").getAttribute("data-copied"), "netsplit run system.yaml");
+    await page.getByRole("searchbox").fill("Publish on GitHub Pages");
+    await page.getByRole("searchbox").press("Enter");
+    await page.waitForURL(/docs\/embedding\/#publish-on-github-pages$/);
+  },
+
   "the manual's coloured code keeps its text, and has enough contrast in both themes": async (world) => {
     const markdown = readFileSync(new URL("../../../docs/rust-api.md", import.meta.url), "utf8");
     const sources = [...markdown.matchAll(/^```rust\n(.*?)^```/gms)].map(([, source]) => source);

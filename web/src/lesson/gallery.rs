@@ -220,8 +220,8 @@ fn lab_card(lab: &GalleryEntry, props: &GalleryProps) -> Html {
         <li key={lab.id.clone()}>
             <a class="card" href={format!("?lab={}", lab.id)} aria-current={aria_current} onclick={open_lab_on_click(&lab.id, &props.dispatch)}>
                 <img src={format!("./labs/{}.svg{}", lab.id, theme::image_fragment())} alt="" loading="lazy" />
-                <b>{ &lab.title }{ progress::completion_mark(&lab.id) }</b>
-                <span>{ &lab.claim }</span>
+                <b>{ &lab.question }{ progress::completion_mark(&lab.id) }</b>
+                <span>{ &lab.title }</span>
             </a>
         </li>
     }

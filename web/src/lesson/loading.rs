@@ -186,13 +186,16 @@ pub(crate) async fn fetch_index(base_url: &str) -> Result<LabIndex, String> {
         #[serde(default)]
         keywords: Vec<String>,
         id: String,
-        featured: Option<String>,
+        question: String,
+        #[serde(default)]
+        featured: bool,
     }
     let text = fetch_text(&format!("{base_url}labs/index.json")).await?;
     let text = text.ok_or("labs/index.json was not found on the server")?;
     let parse_error = |cause: serde_json::Error| format!("labs/index.json is invalid: {cause}");
     let entries: Vec<Entry> = serde_json::from_str(&text).map_err(parse_error)?;
-    let featured_entry = |entry: &Entry| Some((entry.id.clone(), entry.featured.clone()?));
+    let featured_entry =
+        |entry: &Entry| entry.featured.then(|| (entry.id.clone(), entry.question.clone()));
     Ok(LabIndex {
         featured: entries.iter().filter_map(featured_entry).collect(),
         labs: serde_json::from_str(&text).map_err(parse_error)?,

@@ -212,6 +212,7 @@ mod tests {
                 id: preset.id.to_owned(),
                 family: scenario.family.clone(),
                 title: scenario.title.clone(),
+                question: String::new(),
                 claim: scenario.story.claim.clone(),
                 controls: controls.map(|control| control.label.clone()).collect(),
                 metrics: vec!["Latency p99".to_owned()],
