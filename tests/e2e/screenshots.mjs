@@ -70,7 +70,8 @@ async function firstSteps(page) {
 async function shareDialog(page) {
   await button(page, BUTTON.share).click();
   await button(dialog(page), "Embed").click();
-  await dialog(page).getByLabel("Title").waitFor();
+  await page.frameLocator(".share-frame iframe").locator('html[data-state="ready"]').waitFor();
+  await page.waitForTimeout(3000);
   await still(dialog(page), "share");
   await page.keyboard.press("Escape");
 }
@@ -101,6 +102,8 @@ async function design(browser, home) {
 for (const [name, text] of Object.entries({ outage: BROKEN, retry: FIXED })) {
   writeFileSync(`${DOCS}images/${name}.svg`, netsplit(["render", "-", "--at", "12s"], text));
 }
+
+writeFileSync(`${DOCS}images/weak-points.svg`, netsplit(["render", README_DESIGN, "--stage", "--set", "faults=[]", "--set", "title=Parcel service"]));
 
 const [site, browser] = await Promise.all([serve(), launch()]);
 try {

@@ -8,7 +8,7 @@ import { hash, posterName } from "./poster-name.js";
 /** @typedef {ReturnType<typeof import("./attributes.js").readElement>} Content */
 
 /** The keys and attributes that change neither the run nor its picture. */
-const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title", "heading", "height", "max_height", "hide", "expect"];
+const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title", "heading", "caption", "height", "max_height", "hide", "expect"];
 
 /** @type {Record<string, Promise<unknown>>} */
 const lists = {};
@@ -94,5 +94,6 @@ export async function preview({ url, src, source, steps }, setup) {
     }
   }
   if (!labHash || !block.keys.every(isNeutral)) return found;
-  return { ...found, poster: picture(`${home}posters/${block.lab}`), statement: await openingStatement(block.lab ?? "", setup) };
+  const hasCaption = block.keys.includes("caption") || url.searchParams.has("caption");
+  return { ...found, poster: picture(`${home}posters/${block.lab}`), statement: hasCaption ? undefined : await openingStatement(block.lab ?? "", setup) };
 }

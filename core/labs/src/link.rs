@@ -29,7 +29,7 @@ use crate::presets;
 pub use packed::{pack, unpack};
 pub use prefix::{LinkPrefix, take_baseline};
 use tracking::without_tracking;
-pub use view::{LONGEST_NAME, UNRESERVED_VIEW_NAMES, is_view_name};
+pub use view::{LONGEST_NAME, LONGEST_STATEMENT, UNRESERVED_VIEW_NAMES, is_view_name};
 
 /// A parsed shareable link: a scenario, a seed and view settings, plus any problems found.
 #[derive(Clone, PartialEq, Debug)]

@@ -80,6 +80,10 @@ pub struct View {
     pub is_embed: bool,
     /// The title of an embed. Its parameter is `heading`, because `title` is a path of the scenario.
     pub title: Option<String>,
+    /// The text that an embed shows in place of its statement.
+    pub caption: Option<String>,
+    /// The parts that an embed leaves out.
+    pub hidden: Vec<EmbedPart>,
     /// The pictures of the stage.
     pub pictures: Pictures,
     /// The name of the theme.
@@ -95,6 +99,44 @@ pub struct ViewStep {
     pub index: u32,
     /// True if the step brings its settings and sliders (`step`); false if the view has its own (`in-step`).
     pub is_applied: bool,
+}
+
+/// A part of an embed that the parameter `hide` can name.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EmbedPart {
+    /// The title, with the question.
+    Title,
+    /// The chart.
+    Timeline,
+    /// The outcome of the checks.
+    Verdict,
+    /// The statement.
+    Sentence,
+}
+
+impl EmbedPart {
+    /// Every part.
+    pub const ALL: [Self; 4] = [Self::Title, Self::Timeline, Self::Verdict, Self::Sentence];
+
+    /// Its name in `hide`.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Title => "title",
+            Self::Timeline => "timeline",
+            Self::Verdict => "verdict",
+            Self::Sentence => "sentence",
+        }
+    }
+
+    /// The inverse of [`Self::word`].
+    pub fn named(word: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|part| part.word() == word)
+    }
+
+    /// The names of some parts, with a separator between them.
+    pub fn join(parts: &[Self], separator: &str) -> String {
+        parts.iter().map(|part| part.word()).collect::<Vec<_>>().join(separator)
+    }
 }
 
 /// The values of the parameter `view`.
@@ -198,6 +240,12 @@ impl View {
             explore: text("explore"),
             is_embed: value("embed") == Some("1"),
             title: text("heading"),
+            caption: text("caption"),
+            hidden: value("hide")
+                .unwrap_or_default()
+                .split(',')
+                .filter_map(EmbedPart::named)
+                .collect(),
             pictures: pictures.find(|choice| choice.word() == value("view")).unwrap_or_default(),
             theme: text("theme"),
             autoplay: value("autoplay").map(|flag| flag == "1"),
@@ -212,6 +260,8 @@ impl View {
         let parameters = [
             ("embed", self.is_embed.then(|| "1".to_owned())),
             ("heading", self.title.clone()),
+            ("caption", self.caption.clone()),
+            ("hide", (!self.hidden.is_empty()).then(|| EmbedPart::join(&self.hidden, ","))),
             ("view", self.pictures.word().map(str::to_owned)),
             ("theme", self.theme.clone()),
             ("autoplay", self.autoplay.map(|plays| u8::from(plays).to_string())),
@@ -308,6 +358,7 @@ mod tests {
         for query in [
             "",
             "embed=1&heading=A+%26+B&view=charts&theme=dark&autoplay=0&from=1s&to=2.5s",
+            "embed=1&caption=Drag+it.&hide=title,timeline",
             "explore=events&tab=operations&select=app/1->db&proof=linearizable&stretch=3.1s-3.4s",
             "chart=latency&figure=diagram&tiles=p99,availability&tile=p99&controls=&step=2",
             "controls=rate,nodes.db.concurrency&in-step=1&answer=0&name-a=Old&name-b=New&baseline=seed%3D2",

@@ -5,7 +5,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { FULL, RELEASE, SITE, host } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, button, diagram, metrics, state, violations } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, button, diagram, dialog, metrics, share, state, violations } from "../page.mjs";
+import { closeShare, shareAs } from "../share.mjs";
 
 /** The figure of an embed, or its architecture diagram. */
 const PICTURE = ".c-pane svg.p-scene";
@@ -261,6 +262,31 @@ export const tests = {
     assert.equal(await frame.locator("html").evaluate(() => self.origin), "null");
     await frame.locator("[data-control] input[type=range]").first().press("ArrowRight");
     await frame.locator('html[data-state="ready"][data-run="2"]').waitFor();
+  },
+
+  "an author's caption and ticks reach the preview and every format": async (world) => {
+    const CAPTION = "One retry: <b>42</b> & no failure";
+    const page = await world.open("?lab=start&attempts=2");
+    await share(page, "Embed");
+    await dialog(page).getByLabel("Caption").fill(CAPTION);
+    const boxes = (group) => dialog(page).getByRole("group", { name: group }).getByRole("checkbox").all();
+    for (const box of [...(await boxes("Sliders")).slice(1), ...(await boxes("Numbers")).slice(1)]) await box.uncheck();
+    await dialog(page).getByRole("checkbox", { name: "Heading" }).uncheck();
+    const assertShaped = async (frame, format) => {
+      await frame.locator(".because", { hasText: CAPTION }).waitFor();
+      await frame.locator(".c-head").waitFor({ state: "hidden" });
+      assert.deepEqual(await frame.locator("[data-control]").evaluateAll((all) => all.map((it) => it.dataset.control)), ["attempts"], format);
+      assert.equal(await frame.locator("[data-metric]:visible").count(), 1, format);
+    };
+    await assertShaped(page.frameLocator(".share-frame iframe"), "preview");
+    await closeShare(page);
+    const source = (await shareAs(page, "block")).split("\n").slice(1, -1).join("\n").replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+    const posts = {
+      block: `<script src="${world.address("embed.js")}"></script><pre><code class="language-netsplit">${source}</code></pre>`,
+      element: await shareAs(page, "element"),
+      iframe: await shareAs(page, "iframe"),
+    };
+    for (const [format, markup] of Object.entries(posts)) await withPost(world, markup, (post) => assertShaped(post.frameLocator("iframe"), format));
   },
 
   "a frame of an opaque origin says what it needs, where the host does not": async (world) => {

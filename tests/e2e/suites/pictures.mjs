@@ -90,7 +90,7 @@ export const tests = {
     await share(page, "Link");
     for (const name of ["Link", "Embed", "Picture", "File"]) {
       await dialog(page).getByRole("button", { name, exact: true }).click();
-      assert.equal(await dialog(page).getByRole("checkbox").count(), 0, name);
+      assert.equal((await dialog(page).getByRole("checkbox").count()) > 0, name === "Embed", name);
       assert.deepEqual(await violations(page, "dialog[open]"), [], name);
     }
   },

@@ -180,6 +180,17 @@ export const tests = {
     await links.first().waitFor({ state: "detached" });
   },
 
+  "the home page leads to an example, and to a field that opens a design": async (world) => {
+    const page = await home(world);
+    await button(page, "try an example").click();
+    await page.locator("#app h1", { hasText: "Parcel" }).waitFor();
+    const other = await home(world);
+    await button(other, "Bring your own system").click();
+    await other.getByLabel("Paste a design").fill("v: 1\ntitle: Typed\nnodes: { users: { kind: client }, db: { kind: store } }\nworkload: { users: { loop: open, to: db, rate: 5/s } }");
+    await other.getByRole("button", { name: "Open", exact: true }).click();
+    await other.locator("#app h1", { hasText: "Typed" }).waitFor();
+  },
+
   "a lab chooses its sliders, a menu adds latency, and its badge says what failed": async (world) => {
     const page = await world.open("?lab=bulkhead&t=15s");
     const controls = () => page.$$eval("[data-control]", (fields) => fields.map((field) => field.dataset.control));

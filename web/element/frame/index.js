@@ -82,7 +82,7 @@ class Frame {
       send("parsed", { title: block.title, errors: block.errors });
       if (block.errors) return;
       const view = combine(block, config);
-      const own = { height: config.height ?? block.height ?? undefined, maxHeight: block.maxHeight ?? undefined, hide: block.hide };
+      const own = { height: config.height ?? block.height ?? undefined, maxHeight: block.maxHeight ?? undefined, hide: block.hide ?? view.parameters.get("hide")?.split(",") };
       const designs = view.parameters.has("baseline") ? 2 : block.designs?.length;
       const layout = { ...own, designs, view: view.parameters.get("view") ?? undefined, ...config.layout };
       self.onresize = () => applyLayout(layout);

@@ -27,6 +27,7 @@ use crate::playback::requests;
 use crate::share::address_bar::use_address;
 use crate::share::dialog::Share;
 use crate::share::drop::use_drop;
+use crate::share::embed_choices::EmbedChoices;
 use crate::simple::controls::{use_default_curves, use_path_controls};
 use crate::simple::{self, Slots};
 use crate::store::{Dialog, Dispatch, Follows, SavedContent, StateHandle, use_store};
@@ -98,7 +99,12 @@ fn Page(props: &SessionProps) -> Html {
     effects::use_keys(state.dispatcher(), client.clone());
     let progress = long_runs::use_progress();
     effects::use_root(&state, is_drawn, progress.is_some());
-    let paste_dialog = use_drop(&state, !is_embed);
+    let (paste_dialog, on_paste) = use_drop(&state, !is_embed);
+    let embed_choices = use_state_eq(EmbedChoices::default);
+    let setter = embed_choices.setter();
+    use_effect_with(state.settings.origin().serial_number, move |_| {
+        setter.set(EmbedChoices::default());
+    });
     let glossary = use_glossary(is_drawn && !is_embed);
     use_embed(&state, height);
     prefetch::use_hint(&state, &client, is_visible && !state.race.is_active());
@@ -138,7 +144,7 @@ fn Page(props: &SessionProps) -> Html {
             { label }
             { simple::draw(&state, slots, &glossary, paint_stage, on_step) }
             { explore::draw(&state, is_narrow) }
-            { active_dialog(&state, on_write) }{ paste_dialog }
+            { active_dialog(&state, on_write, on_paste, embed_choices) }{ paste_dialog }
             <Layer />
         </div>
     }
@@ -166,7 +172,12 @@ fn page_header(state: &StateHandle, is_narrow: bool) -> Html {
     }
 }
 
-fn active_dialog(state: &StateHandle, on_write: Callback<Format>) -> Html {
+fn active_dialog(
+    state: &StateHandle,
+    on_write: Callback<Format>,
+    on_paste: Callback<String>,
+    embed_choices: UseStateHandle<EmbedChoices>,
+) -> Html {
     let dispatch = state.dispatcher();
     match state.layout.dialog() {
         None => Html::default(),
@@ -174,7 +185,7 @@ fn active_dialog(state: &StateHandle, on_write: Callback<Format>) -> Html {
             html! { <Gallery lab={state.settings.lab().map(str::to_owned)} {dispatch} /> }
         }
         Some(Dialog::Share) => {
-            html! { <Share state={Rc::new((**state).clone())} {on_write} {dispatch} /> }
+            html! { <Share state={Rc::new((**state).clone())} {on_write} {embed_choices} {dispatch} /> }
         }
         Some(Dialog::Designs) => html! { <designs::Designs {dispatch} /> },
         Some(Dialog::Help) => html! { <Help {dispatch} /> },
@@ -185,7 +196,7 @@ fn active_dialog(state: &StateHandle, on_write: Callback<Format>) -> Html {
             let tile = state.screen.scorecard.as_ref().and_then(|card| card.selected.clone());
             html! { <Guidance design={state.design().clone()} fix_seed={state.seed()} {tile} {dispatch} /> }
         }
-        Some(Dialog::NewDesign) => html! { <Guidance {dispatch} /> },
+        Some(Dialog::NewDesign) => html! { <Guidance {on_paste} {dispatch} /> },
         Some(Dialog::Import) => html! { <System {dispatch} /> },
     }
 }

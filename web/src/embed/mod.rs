@@ -3,10 +3,11 @@
 mod element;
 mod height;
 
+use netsplit_labs::view::EmbedPart;
 use netsplit_session::session::simple_view::question;
 use yew::prelude::*;
 
-use crate::browser::{address, host};
+use crate::browser::{self, address, host};
 use crate::lesson::steps;
 use crate::store::{Action, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
@@ -65,6 +66,13 @@ fn header(state: &StateHandle) -> Html {
 #[hook]
 pub(crate) fn use_embed(state: &StateHandle, height: f64) {
     element::use_element(state);
+    // An element's frame gets the attribute from its script.
+    use_effect_with(state.view.hidden.clone(), |parts| {
+        if !parts.is_empty() && !host::is_present() {
+            // Cannot fail: the attribute name is valid.
+            let _ = browser::root().set_attribute("data-hide", &EmbedPart::join(parts, " "));
+        }
+    });
     let should_post = state.view.is_embed && height > 0.0;
     use_effect_with((should_post, height.to_bits()), move |(should_post, _)| {
         if *should_post {

@@ -6,7 +6,9 @@ use netsplit_labs::view::View;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-use super::embed_code::CodeFormat;
+use super::embed_choices::{EmbedChoices, Form};
+use super::embed_code::{CodeFormat, frame_height};
+use super::preview::Preview;
 use crate::browser::address::{self, LONG, TOO_LONG};
 use crate::store::{Action, Dispatch, State};
 use crate::ui::copy::Copy;
@@ -22,6 +24,7 @@ const THEMES: [(&str, &str); 3] = [("auto", "Automatic"), ("light", "Light"), ("
 pub(super) struct CodeProps {
     pub state: Rc<State>,
     pub is_embed: bool,
+    pub choices: UseStateHandle<EmbedChoices>,
     pub dispatch: Dispatch,
 }
 
@@ -41,12 +44,13 @@ pub(super) fn Code(props: &CodeProps) -> Html {
     let format =
         *formats.iter().find(|format| format.label() == *chosen_format).unwrap_or(&formats[0]);
     let view = if props.is_embed {
-        View { theme: (*theme != "auto").then(|| (*theme).clone()), ..state.embedded_view() }
+        View { theme: (*theme != "auto").then(|| (*theme).clone()), ..props.choices.view(state) }
     } else {
         state.linked_view()
     };
     let url = address::absolute(&view.address());
     let text = use_memo((url.clone(), format, table.cloned()), |_| format.write(&view, state));
+    let height = use_memo(url.clone(), |_| props.is_embed.then(|| frame_height(&view, state)));
     let dropdown =
         |label, chosen: &str, options: &[(&str, &str)], choice: UseStateSetter<String>| {
             let options =
@@ -70,6 +74,7 @@ pub(super) fn Code(props: &CodeProps) -> Html {
         <>
             if props.is_embed {
                 <label>{ "Title" }<input type="text" value={(*title).clone()} placeholder={state.heading()} {oninput} /></label>
+                <Form state={state.clone()} choices={props.choices.clone()} />
             }
             <div class="share-options">
                 { dropdown("Format", format.label(), &format_names, chosen_format.setter()) }
@@ -77,9 +82,10 @@ pub(super) fn Code(props: &CodeProps) -> Html {
             </div>
             { code_box(format, &text) }
             if format != CodeFormat::Block { { length_warning(url.len()) } }
-            { description(format, url) }
+            { description(format) }
             // The key resets "Copied" when the text changes.
             <div><Copy key={(*text).clone()} class="primary" label="Copy" name={format!("Copy {}", format.label())} text={copy_callback(&text)} /></div>
+            if let Some(height) = *height { <Preview {url} {height} /> }
         </>
     }
 }
@@ -108,19 +114,17 @@ fn length_warning(length: usize) -> Html {
     }
 }
 
-fn description(format: CodeFormat, url: String) -> Html {
-    if format == CodeFormat::MarkdownTable {
-        return html! { <p>{ "Each harm links to its run, and each link holds the whole design." }</p> };
-    } else if LINK_FORMATS.contains(&format) {
-        return html! { <p>{ "The link opens the numbers, figure and sliders that you see now." }</p> };
-    }
-    html! {
-        <p>
-            { "The embed has the numbers, figure and sliders that you see now. " }
-            if format == CodeFormat::Block {
-                { "Your site needs " }<a href={format!("{}docs/embedding/", address::base())} target="_blank">{ "one script" }</a>{ ". " }
-            }
-            <a href={url} target="_blank">{ "Preview" }</a>
-        </p>
+fn description(format: CodeFormat) -> Html {
+    match format {
+        CodeFormat::Link | CodeFormat::MarkdownLink => {
+            html! { <p>{ "The link opens the numbers, figure and sliders that you see now." }</p> }
+        }
+        CodeFormat::MarkdownTable => {
+            html! { <p>{ "Each harm links to its run, and each link holds the whole design." }</p> }
+        }
+        CodeFormat::Block => html! {
+            <p>{ "Your site needs " }<a href={format!("{}docs/embedding/", address::base())} target="_blank">{ "one script" }</a>{ "." }</p>
+        },
+        CodeFormat::Element | CodeFormat::Iframe => Html::default(),
     }
 }

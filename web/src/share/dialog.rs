@@ -1,4 +1,4 @@
-//! The Share dialog. It has no options for the content, because it copies the screen.
+//! The Share dialog. Each format starts as a copy of the screen.
 
 use std::rc::Rc;
 
@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use super::code::Code;
 use super::downloads;
+use super::embed_choices::EmbedChoices;
 use super::export::Export;
 use crate::browser::address;
 use crate::store::{Action, Dispatch, State};
@@ -17,6 +18,7 @@ pub(crate) struct ShareProps {
     pub state: Rc<State>,
     /// Requests an export of the run in a format.
     pub on_write: Callback<Format>,
+    pub embed_choices: UseStateHandle<EmbedChoices>,
     pub dispatch: Dispatch,
 }
 
@@ -61,7 +63,7 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
         _ if !state.is_link_current() => html! { <p role="status">{ "Preparing the link…" }</p> },
         tab => html! {
             <>
-                <Code state={state.clone()} is_embed={tab == ShareTab::Embed} dispatch={props.dispatch.clone()} />
+                <Code state={state.clone()} is_embed={tab == ShareTab::Embed} choices={props.embed_choices.clone()} dispatch={props.dispatch.clone()} />
                 { local_notice }
             </>
         },

@@ -13,9 +13,10 @@ use crate::browser::{self, scripts};
 use crate::store::{Action, Dialog, ErrorsMessage, StateHandle};
 use crate::ui::listener::use_listener;
 
-/// Opens files that are dropped anywhere on the page, or text that is pasted outside a text field. Returns the dialog for another tool's diagram.
+/// Opens files that are dropped anywhere on the page, or text that is pasted outside a text field. Returns the dialog for another tool's diagram,
+/// and the way to open the text of a field.
 #[hook]
-pub(crate) fn use_drop(state: &StateHandle, can_import: bool) -> Html {
+pub(crate) fn use_drop(state: &StateHandle, can_import: bool) -> (Html, Callback<String>) {
     let diagram = use_state(|| None::<Diagram>);
     let setter = diagram.setter();
     let show_diagram = Callback::from(move |text| setter.set(text));
@@ -42,6 +43,8 @@ pub(crate) fn use_drop(state: &StateHandle, can_import: bool) -> Html {
             open_dropped_files(&data, can_import, file_opener.clone());
         }
     });
+    let text_opener = opener.clone();
+    let on_paste = Callback::from(move |text| text_opener.clone().open_pasted_text(text));
     use_listener("paste", move |event: &Event| {
         let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
         let focused_field = browser::document()
@@ -57,10 +60,9 @@ pub(crate) fn use_drop(state: &StateHandle, can_import: bool) -> Html {
             }
         }
     });
-    diagram
-        .as_ref()
-        .map(|diagram| diagram_dialog(diagram, show_diagram.reform(|()| None)))
-        .unwrap_or_default()
+    let dialog =
+        diagram.as_ref().map(|diagram| diagram_dialog(diagram, show_diagram.reform(|()| None)));
+    (dialog.unwrap_or_default(), on_paste)
 }
 
 /// Opens dropped files. Call it during the event: the browser empties `data` afterwards.

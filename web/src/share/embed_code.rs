@@ -1,7 +1,7 @@
 //! Writes a view as the text that an author pastes: a link, a Markdown block, an element or an iframe.
 
 use netsplit_formats::run_export::markdown_text;
-use netsplit_labs::view::View;
+use netsplit_labs::view::{EmbedPart, View};
 use netsplit_picture::diagram::{Diagram, Marks};
 use netsplit_picture::embed_height::{FIGURE_SIZE, extra_height};
 use netsplit_picture::layout::Sheet;
@@ -81,12 +81,16 @@ fn fenced(text: &str) -> String {
 }
 
 /// An iframe cannot grow, so it reserves room for an open chart and for every slider.
-fn frame_height(view: &View, state: &State) -> usize {
-    let more_rows = state.shown_controls().len().saturating_sub(1) / SLIDERS_PER_ROW;
+pub(super) fn frame_height(view: &View, state: &State) -> usize {
+    let more_rows = slider_count(view, state).saturating_sub(1) / SLIDERS_PER_ROW;
     let has_detail = view.chart.is_some() || view.tab.is_some();
     let base = if view.baseline.is_some() { RACE_HEIGHT } else { FRAME_HEIGHT };
     own_height(view, state).unwrap_or(base + more_rows * SLIDER_ROW_HEIGHT)
         + usize::from(has_detail) * DETAIL_HEIGHT
+}
+
+fn slider_count(view: &View, state: &State) -> usize {
+    view.controls.as_ref().map_or_else(|| state.shown_controls().len(), Vec::len)
 }
 
 /// The height of an own design's embed in a text column.
@@ -110,13 +114,15 @@ fn own_height(view: &View, state: &State) -> Option<usize> {
             diagram.draw_highlighted(&sheet, &frame, &Marks::default(), &highlight, &|_| {});
         figure_height = figure_height.max(drawn.scene.height);
     }
-    Some(FRAME_HEIGHT + extra_height(tiles, state.shown_controls().len(), figure_height))
+    Some(FRAME_HEIGHT + extra_height(tiles, slider_count(view, state), figure_height))
 }
 
 /// The inner link is the fallback where scripts do not run. An unchanged lab has its poster there.
 fn element(view: &View, state: &State, title: &str) -> String {
     let home = address::base();
-    let link = View { is_embed: false, ..view.clone() }.address();
+    let link = View { is_embed: false, hidden: Vec::new(), ..view.clone() }.address();
+    let hide = (!view.hidden.is_empty())
+        .then(|| format!(" hide=\"{}\"", EmbedPart::join(&view.hidden, ",")));
     let fallback =
         match state.settings.unchanged_lab(&state.runs).filter(|_| view.baseline.is_none()) {
             Some(lab) => {
@@ -126,9 +132,10 @@ fn element(view: &View, state: &State, title: &str) -> String {
         };
     format!(
         "<script async src=\"{home}embed.js\"></script>\n\
-         <netsplit-lab link=\"{}\" title=\"{title}\"{}><a href=\"{}\">{fallback}</a></netsplit-lab>",
+         <netsplit-lab link=\"{}\" title=\"{title}\"{}{}><a href=\"{}\">{fallback}</a></netsplit-lab>",
         escape_mdx(&link),
         own_height(view, state).map(|height| format!(" height=\"{height}\"")).unwrap_or_default(),
+        hide.unwrap_or_default(),
         escape_mdx(&address::absolute(&link)),
     )
 }

@@ -4,6 +4,7 @@ use netsplit_session::editor::palette;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
+use super::way_in::PasteField;
 use crate::browser::scripts;
 use crate::share::files;
 use crate::store::race::{FoundFix, RaceCommand};
@@ -23,6 +24,9 @@ pub(crate) struct GuidanceProps {
     /// The metric or verdict of the selected tile, whose SLOs the fix is for.
     #[prop_or_default]
     pub tile: Option<String>,
+    /// Opens the text of a new design.
+    #[prop_or_default]
+    pub on_paste: Callback<String>,
     pub dispatch: Dispatch,
 }
 
@@ -64,6 +68,7 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
             } else if let Some(design) = &props.design {
                 <netsplit-advice lab={design.scenario().is_lab.then_some("")} scenario={design.json()} onchange={choose} onsubmit={apply_on_submit(&props.dispatch)} />
             } else {
+                <PasteField on_paste={props.on_paste.clone()} />
                 { crate::workspace::import::import_prompt(&props.dispatch) }
                 <p><button type="button" class="do" onclick={open_blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the workspace." }</p>
                 <netsplit-beginning onchange={choose} />

@@ -11,6 +11,7 @@ mod palette;
 mod palette_drag;
 mod part_editor;
 mod text;
+pub(crate) mod way_in;
 pub(crate) mod zones;
 
 use yew::prelude::*;

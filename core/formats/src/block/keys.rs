@@ -59,6 +59,8 @@ declare! {
         steps: Value = Value::Null;
         /// The title, which is also the accessible name.
         title: Option<String> = None;
+        /// The text in place of the statement.
+        caption: Option<String> = None;
         /// The minimum height in pixels.
         height: Option<u32> = None, in 1.0..=10_000.0;
         /// The maximum height in pixels.

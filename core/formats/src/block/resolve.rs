@@ -22,13 +22,12 @@ use netsplit_scenario::scenario::{Document, Scenario, StepTarget, Try, global_co
 use netsplit_scenario::{evaluation, runner};
 use serde_json::Value;
 
+use netsplit_labs::view::EmbedPart;
+
 use super::keys::{self, Keys, SCREEN_PARAMETERS, Step};
 use super::race::{self, as_settings, check_not_overridden};
 use super::{Block, Case, Resolved, Source, Variant, edits};
 use crate::input;
-
-/// The parts of an embedded simulation that `hide` can remove.
-const HIDEABLE_PARTS: [&str; 4] = ["title", "timeline", "verdict", "sentence"];
 
 /// `revision` is the engine version of `source`, if that is an earlier revision of the lab.
 pub(super) fn resolve(
@@ -271,8 +270,8 @@ fn check_options(
     for name in keys.screen.keys().filter(|name| !SCREEN_PARAMETERS.contains(&name.as_str())) {
         issues.add(&root.child("screen"), unknown("parameter", name, SCREEN_PARAMETERS));
     }
-    for part in keys.hide.iter().filter(|part| !HIDEABLE_PARTS.contains(&part.as_str())) {
-        issues.add(&root.child("hide"), unknown("part", part, HIDEABLE_PARTS));
+    for part in keys.hide.iter().filter(|part| EmbedPart::named(part).is_none()) {
+        issues.add(&root.child("hide"), unknown("part", part, EmbedPart::ALL.map(EmbedPart::word)));
     }
     if let Some((min, max)) = keys.height.zip(keys.max_height).filter(|(min, max)| min > max) {
         issues.add(
@@ -363,6 +362,7 @@ fn build_link(
         ("chart", keys.chart.clone()),
         ("step", keys.step.map(|step| step.to_string())),
         ("heading", keys.title.clone()),
+        ("caption", keys.caption.clone()),
         ("theme", keys.theme.clone()),
         ("autoplay", keys.autoplay.map(|on| u8::from(on).to_string())),
     ];

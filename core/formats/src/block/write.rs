@@ -63,7 +63,8 @@ fn view_yaml(view: &View, controls_key: &str) -> String {
         match name.as_str() {
             "embed" | "explore" | "baseline" | "name-a" | "name-b" => {}
             "controls" => text += &print_line(controls_key, &list()),
-            "tiles" => text += &print_line(&name, &list()),
+            "tiles" | "hide" => text += &print_line(&name, &list()),
+            "caption" => text += &entry(&name, value.as_str()),
             "autoplay" => text += &entry(&name, value == "1"),
             key if SCREEN_PARAMETERS.contains(&key) => {
                 screen.insert(name, parse_scalar(&value));

@@ -16,17 +16,17 @@ use super::introduction::INTRO;
 use super::step::{ANSWER, IN_STEP};
 use crate::path_control::{part_slider_problem, path_control, with_slider_names};
 use crate::story::figure_list_if_unknown;
-use crate::view::{View, read_list};
+use crate::view::{EmbedPart, View, read_list};
 use netsplit_scenario::scenario::reserved::{RESERVED_VIEW_NAMES, is_reserved};
 
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
 
-/// The maximum length of the statement of a fix, in characters.
-const LONGEST_FIX: usize = 400;
+/// The maximum length of a caption, or of the statement of a fix, in characters.
+pub const LONGEST_STATEMENT: usize = 400;
 
 /// The view settings that were added after the first release. A scenario's controls may have the same names.
-pub const UNRESERVED_VIEW_NAMES: [&str; 23] = [
+pub const UNRESERVED_VIEW_NAMES: [&str; 25] = [
     "stretch",
     "proof",
     "chart",
@@ -44,6 +44,8 @@ pub const UNRESERVED_VIEW_NAMES: [&str; 23] = [
     "tile",
     "cell",
     "changes",
+    "caption",
+    "hide",
     INTRO,
     IN_STEP,
     ANSWER,
@@ -162,8 +164,12 @@ impl Link {
                 (!is_known)
                     .then(|| "the id of a metric or verdict, such as availability".to_owned())
             }
-            "fix" => (value.chars().count() > LONGEST_FIX)
-                .then(|| format!("a statement of at most {LONGEST_FIX} characters")),
+            "fix" | "caption" => (value.chars().count() > LONGEST_STATEMENT)
+                .then(|| format!("a statement of at most {LONGEST_STATEMENT} characters")),
+            "hide" => read_list(value)
+                .iter()
+                .any(|word| EmbedPart::named(word).is_none())
+                .then(|| format!("a list of {}", EmbedPart::join(&EmbedPart::ALL, ", "))),
             "controls" => self.validate_controls(value),
             "select" => self.validate_selection(value),
             "figure" if WeakPointFigure::named(value).is_some() => None,
@@ -261,6 +267,7 @@ mod tests {
             ("stretch=5s-4s", "a time range"),
             ("check=luck", "the id of a metric or verdict"),
             (&format!("fix={}", "a".repeat(401)), "at most 400 characters"),
+            ("hide=title,figure", "a list of title, timeline, verdict, sentence"),
             ("step=9", "a suggested experiment"),
             ("intro=1", "no lab with an introduction"),
             ("in-step=0", "a suggested experiment"),

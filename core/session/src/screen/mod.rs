@@ -150,6 +150,23 @@ fn is_own(design: &Design) -> bool {
 impl Screen {
     /// The screen for a view, the reader's place in the lesson, and the results so far.
     pub fn of(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> Self {
+        let screen = Self::measured(view, lesson, results);
+        match view
+            .caption
+            .clone()
+            .filter(|_| view.is_embed && results.progress != Progress::Aborted)
+        {
+            Some(text) => Self {
+                statement: Statement::Caption(text),
+                beats: Beats::default(),
+                harm_example: None,
+                ..screen
+            },
+            None => screen,
+        }
+    }
+
+    fn measured(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> Self {
         let of_run = Self::of_run(view, lesson, results);
         let Some(figure) = weak_points::figure(view, lesson, results) else { return of_run };
         let statement = weak_points::statement(view, results);

@@ -47,7 +47,7 @@ pub enum Statement {
     /// The run or its finding has not arrived.
     #[default]
     Pending,
-    /// The caption of a page of the introduction.
+    /// The caption of a page of the introduction, or of an embed.
     Caption(String),
     /// The text with which a lab opens.
     Opening(String),

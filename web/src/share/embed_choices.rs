@@ -1,0 +1,110 @@
+//! What the author keeps of the screen in an embed.
+
+use std::rc::Rc;
+
+use netsplit_labs::link::LONGEST_STATEMENT;
+use netsplit_labs::view::{EmbedPart, View};
+use yew::prelude::*;
+
+use crate::store::State;
+use crate::ui::input_value;
+
+/// Something that an embed can leave out.
+#[derive(Clone, PartialEq)]
+enum Item {
+    /// The control with this name.
+    Slider(String),
+    /// The metric with this id.
+    Number(String),
+    Part(EmbedPart),
+}
+
+/// The author's choices. They outlast the dialog, until another scenario opens.
+#[derive(Clone, PartialEq, Default)]
+pub(crate) struct EmbedChoices {
+    caption: String,
+    omitted: Vec<Item>,
+}
+
+impl EmbedChoices {
+    /// The embed of the screen.
+    pub(super) fn view(&self, state: &State) -> View {
+        let view = state.embedded_view();
+        let sliders = state.shown_controls().into_iter().map(|control| control.name).collect();
+        let is_hidden = |part: &EmbedPart| self.omitted.contains(&Item::Part(*part));
+        View {
+            controls: self.remaining(sliders, Item::Slider).or(view.controls),
+            tiles: self.remaining(state.screen.numbers.clone(), Item::Number).or(view.tiles),
+            hidden: EmbedPart::ALL.into_iter().filter(is_hidden).collect(),
+            caption: Some(self.caption.trim().to_owned()).filter(|text| !text.is_empty()),
+            ..view
+        }
+    }
+
+    /// The names that are kept, unless all are.
+    fn remaining(&self, mut names: Vec<String>, item: fn(String) -> Item) -> Option<Vec<String>> {
+        let count = names.len();
+        names.retain(|name| !self.omitted.contains(&item(name.clone())));
+        (names.len() < count).then_some(names)
+    }
+
+    fn toggled(&self, item: &Item) -> Self {
+        let mut choices = self.clone();
+        choices.omitted.retain(|other| other != item);
+        choices.omitted.extend((!self.omitted.contains(item)).then(|| item.clone()));
+        choices
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct FormProps {
+    pub state: Rc<State>,
+    pub choices: UseStateHandle<EmbedChoices>,
+}
+
+/// The caption, and a checkbox for each slider, number and part.
+#[component]
+pub(super) fn Form(FormProps { state, choices }: &FormProps) -> Html {
+    let checkbox = |(item, label): (Item, String)| {
+        let (checked, choices) = (!choices.omitted.contains(&item), choices.clone());
+        let onchange = move |_: Event| choices.set(choices.toggled(&item));
+        html! { <label><input type="checkbox" {checked} {onchange} />{ label }</label> }
+    };
+    let group = |legend: &'static str, items: Vec<(Item, String)>| {
+        html! { if !items.is_empty() { <fieldset class="share-keep"><legend>{ legend }</legend>{ for items.into_iter().map(checkbox) }</fieldset> } }
+    };
+    let sliders = state.shown_controls().into_iter().map(|it| (Item::Slider(it.name), it.label));
+    let current = choices.clone();
+    let oninput = move |event: InputEvent| {
+        current.set(EmbedChoices { caption: input_value(&event), ..(*current).clone() });
+    };
+    html! {
+        <>
+            <label>
+                { "Caption" }
+                <input type="text" value={choices.caption.clone()} maxlength={LONGEST_STATEMENT.to_string()} placeholder="Optional; replaces the statement" {oninput} />
+            </label>
+            { group("Sliders", sliders.collect()) }
+            { group("Numbers", numbers(state)) }
+            { group("Parts", EmbedPart::ALL.map(|part| (Item::Part(part), label(part).to_owned())).into()) }
+        </>
+    }
+}
+
+/// An own design always shows the tiles of its SLOs, so that no embed hides a failure.
+fn numbers(state: &State) -> Vec<(Item, String)> {
+    let tiles = state.screen.scorecard.iter().flat_map(|card| &card.tiles);
+    let of_slos: Vec<_> =
+        tiles.filter(|tile| tile.slo.is_some()).filter_map(|tile| tile.metric.as_ref()).collect();
+    let metrics = state.shown_metrics().into_iter().filter(|metric| !of_slos.contains(&&metric.id));
+    metrics.map(|metric| (Item::Number(metric.id.clone()), metric.name.clone())).collect()
+}
+
+fn label(part: EmbedPart) -> &'static str {
+    match part {
+        EmbedPart::Title => "Heading",
+        EmbedPart::Timeline => "Chart",
+        EmbedPart::Verdict => "Checks",
+        EmbedPart::Sentence => "Statement",
+    }
+}
