@@ -202,12 +202,17 @@ def test_every_keyword_is_accepted(tmp_path: Path) -> None:
         "max_events": 1_000_000,
     }
     over = {"nodes.app.replicas": "1,2"}
+    baseline = tmp_path / "weak-points.json"
+    baseline.write_text(json.dumps(netsplit.report(SERVICE, set=shared["set"], fixes=0)))
     history = {"model": "cas-register", "consistency": "linearizable", "initial": 0, "nil": "unknown", "keys": "field"}
     calls: dict[str, tuple[list[Any], dict[str, Any]]] = {
         "run": ([SERVICE], {"sample": 2, "diagnosis": True, "max_seconds": 60}),
         "compare": ([SERVICE], {"with_": {"nodes.app.replicas": 3}}),
         "optimize": ([SERVICE, over], {"confirm": 2, "pass_rate": "90%", "minimize": "cost", "latency": "p99"}),
-        "report": ([SERVICE], {"fixes": 0, "fail_on_harm": ["zone"], "base": "https://example.org/"}),
+        "report": (
+            [SERVICE],
+            {"fixes": 0, "fail_on_harm": ["zone"], "base": "https://example.org/", "baseline": baseline, "verbose": True},
+        ),
         "lint": ([SERVICE], {"all": True}),
         "check": (
             [ROOT / "cli/tests/terminal/run/snapshot/stale-read.jsonl"],

@@ -122,8 +122,8 @@ impl<'a> LoadTest<'a> {
         loaded.broken.retain(|slo| !settled.has_warning(slo, CaveatCode::SmallSample));
     }
 
-    /// The highest factor that passes, and the run at the lowest that does not.
-    fn search(&self, present: f64) -> (Option<f64>, Option<Loaded>) {
+    /// The runs at the highest factor that passes, and at the lowest that does not.
+    fn search(&self, present: f64) -> (Option<Loaded>, Option<Loaded>) {
         let mut passed: Vec<Loaded> = Vec::new();
         let mut failed: Option<Loaded> = None;
         let mut next = Some(present);
@@ -150,7 +150,7 @@ impl<'a> LoadTest<'a> {
         while let Some(mut loaded) = passed.pop() {
             self.confirm(&mut loaded);
             if loaded.broken.is_empty() {
-                return (Some(loaded.factor), failed);
+                return (Some(loaded), failed);
             }
             failed = Some(loaded);
         }
@@ -168,15 +168,16 @@ impl Survey {
     pub fn load(&self) -> LoadLimit {
         let test = LoadTest::new(self);
         let present = self.design().get("global.load").and_then(Value::as_f64).unwrap_or(1.0);
-        let (holds, failed) = test.search(present);
+        let (passed, failed) = test.search(present);
+        let holds = passed.as_ref().map(|loaded| loaded.factor);
         let bottleneck = failed.as_ref().and_then(|loaded| test.bottleneck(loaded, present));
-        let untested = match &bottleneck {
-            Some(found) => found.assumed_value_path.as_ref().map(|path| {
-                let resource = found.noun.clause();
-                format!("The real capacity is unknown. The model is limited by {resource}, but `{path}` was assumed, not measured. Set that value, or pass `kubectl top pods` output to `netsplit model`.")
-            }),
-            None => self.plan.assumptions.capacity.clone(),
-        };
+        let assumed_limit = bottleneck.as_ref().and_then(|found| {
+            let (path, resource) = (found.assumed_value_path.as_ref()?, found.noun.clause());
+            Some(format!("The real capacity is unknown. The model is limited by {resource}, but `{path}` was assumed, not measured. Set that value, or pass `kubectl top pods` output to `netsplit model`."))
+        });
+        // An imported capacity may be known at the present load, and assumed above it.
+        let passing_plan = passed.as_ref().map_or(&self.plan, |loaded| &loaded.sample.plan);
+        let untested = assumed_limit.or_else(|| passing_plan.assumptions.capacity.clone());
         let is_truncated = failed.is_none() && holds < Some(REQUIRED_HEADROOM * present);
         let truncation = "The run at twice the load was truncated. Shorten the duration.";
         if let Some(reason) = untested.or(is_truncated.then(|| truncation.to_owned())) {
