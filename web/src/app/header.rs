@@ -22,6 +22,8 @@ pub(crate) struct HeaderProps {
     pub is_narrow: bool,
     /// The Compare button.
     pub compare: Html,
+    /// The home page's invitation.
+    pub invitation: Html,
     /// The autosave indicator.
     pub status: Html,
     pub dispatch: Dispatch,
@@ -46,6 +48,7 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
             <a class="logo" href={address::base()}>{ logo() }<span>{ "Netsplit" }</span></a>
             { dialog_button("Labs", Dialog::Labs, dispatch) }
             if !props.is_narrow { { dialog_button("New design", Dialog::NewDesign, dispatch) } }
+            { props.invitation.clone() }
             <span class="gap" />
             { props.status.clone() }
             if can_undo || can_redo {

@@ -168,7 +168,7 @@ fn page_header(state: &StateHandle, is_narrow: bool) -> Html {
         <Header steps={(state.settings.can_undo(), state.settings.can_redo())} theme={state.layout.theme()}
             changed={(state.settings.is_challenge() || !SavedContent::of(state).is_stored()).then(|| state.settings.is_changed())}
             is_exploring={state.layout.section().is_some()} offers_editing={state.offers_editing(is_narrow)} {is_narrow} compare={simple::race::buttons::compare(state)}
-            status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
+            invitation={workspace::way_in::invitation(state)} status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
     }
 }
 

@@ -73,7 +73,7 @@ pub(crate) fn draw(
                     { controls::draw(state) }
                 }
             </div>
-            if state.lesson.is_home(&state.settings) && !state.view.is_embed && !state.workspace.is_open() { { way_in::invitation(&state.dispatcher()) } }
+            { way_in::invitation(state) }
         </main>
     }
 }
@@ -101,7 +101,7 @@ pub(crate) fn titled_step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>
     let visible_len =
         title.find(':').filter(|_| !question(state.design()).is_empty()).unwrap_or(title.len());
     let heading = if state.lesson.is_home(&state.settings) {
-        html! { <><h1>{ WELCOME }</h1>{ crate::lesson::path::subject_links(&state.dispatcher()) }{ way_in::invitation(&state.dispatcher()) }</> }
+        html! { <><h1>{ WELCOME }</h1>{ crate::lesson::path::subject_links(&state.dispatcher()) }</> }
     } else {
         let name = html! { <h1>{ &title[..visible_len] }<span class="unseen">{ &title[visible_len..] }</span></h1> };
         story::menu(state, glossary, name)

@@ -16,11 +16,13 @@ use crate::ui::shared::Shared;
 /// The CSS class of the statement. A caption without numbers is a story, which has the room of the results to itself.
 pub(super) fn tone(state: &State) -> &'static str {
     let has_numbers = state.view.tiles.is_some()
-        || state.view.caption.is_some()
         || state.layout.section().is_some()
         || state.settings.page().is_some_and(|page| !page.tiles.is_empty());
     match &state.screen.statement {
         Statement::Pending | Statement::Interim(_) => "is-pending",
+        Statement::Caption(_) if state.view.is_embed && state.view.caption.is_some() => {
+            "is-explained"
+        }
         Statement::Caption(_) if has_numbers => "is-caption",
         Statement::Caption(_) => "is-story",
         Statement::Opening(_) | Statement::Answer(_) => "is-answer",

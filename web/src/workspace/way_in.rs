@@ -7,15 +7,18 @@ use yew::prelude::*;
 use crate::browser::address;
 use crate::browser::download::fetch_text;
 use crate::share::files::Opener;
-use crate::store::{Action, Dialog, Dispatch, ErrorsMessage};
+use crate::store::{Action, Dialog, Dispatch, ErrorsMessage, StateHandle};
 
 /// The design of the README, relative to the site.
 const EXAMPLE: &str = "examples/parcels.yaml";
 
-/// The home page's invitation.
-pub(crate) fn invitation(dispatch: &Dispatch) -> Html {
+/// The home page's invitation. Other screens have none.
+pub(crate) fn invitation(state: &StateHandle) -> Html {
+    if !state.lesson.is_home(&state.settings) || state.view.is_embed || state.workspace.is_open() {
+        return Html::default();
+    }
+    let dispatch = state.dispatcher();
     let paste = dispatch.callback(|_| Action::ShowDialog(Some(Dialog::NewDesign)));
-    let dispatch = dispatch.clone();
     let try_example = move |_: MouseEvent| spawn_local(open_example(dispatch.clone()));
     html! {
         <p class="invitation">

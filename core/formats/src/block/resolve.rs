@@ -363,6 +363,7 @@ fn build_link(
         ("step", keys.step.map(|step| step.to_string())),
         ("heading", keys.title.clone()),
         ("caption", keys.caption.clone()),
+        ("hide", (!keys.hide.is_empty()).then(|| write_list(&keys.hide))),
         ("theme", keys.theme.clone()),
         ("autoplay", keys.autoplay.map(|on| u8::from(on).to_string())),
     ];

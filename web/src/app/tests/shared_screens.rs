@@ -284,8 +284,8 @@ fn every_shared_form_shows_the_screen_of_the_page() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn they_show_it_after_each_of_1000_sequences() {
-    check_sequences(0..1000);
+fn they_show_it_after_each_sequence_of_a_campaign() {
+    check_sequences(crate::sample::Sample { is_whole: true }.campaign(0..1000));
 }
 
 #[test]

@@ -51,7 +51,7 @@ fn with_timeout(state: &Rc<State>) -> Rc<State> {
 fn only_the_page_of_a_design_without_an_incident_opens_on_the_map() {
     let opened = visit_calm("");
     assert_eq!(opened.screen.weak_points, Some(WeakPointFigure::Map));
-    assert!(opened.screen.statement.text().starts_with("If Ratings hangs"));
+    assert!(opened.screen.statement.text().starts_with("If Ratings service hangs"));
     let worst = cell(&opened, "reviews:hang");
     assert!(worst.is_selected && worst.state == CellState::Spreading);
     assert!(opened.shown_controls().iter().any(|control| control.name == "global.load"));
