@@ -4,12 +4,13 @@ use std::sync::{Arc, OnceLock};
 
 use netsplit_analysis::diagnosis::{Profile, measure_causes};
 use netsplit_base::params::{Issue, shorten};
+use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
 use netsplit_replay::figures::architecture::blueprint::{Blueprint, LabelChange};
 use netsplit_replay::figures::architecture::highlight::Highlight;
 use netsplit_replay::figures::beats::Beats;
 use netsplit_replay::figures::cursor::Query;
-use netsplit_replay::figures::time_map::{TimeMap, on_shared_axis};
+use netsplit_replay::figures::scale::{Scale, on_shared_scale};
 use netsplit_replay::figures::{Figure, design, drawing, tags};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::runner::Run;
@@ -48,8 +49,10 @@ pub struct Renderer<'a> {
     pub(crate) highlight: Highlight,
     /// The causes of the run, if they are known. Otherwise a figure measures them.
     pub(crate) profile: Option<&'a Profile>,
-    /// The time axes of all sides, if the run is one side of a race.
-    pub(crate) axes: Vec<TimeMap>,
+    /// The scales of all sides' figures, if the run is one side of a race.
+    pub(crate) scales: Vec<Scale>,
+    /// The results of all sides, whose charts share a scale.
+    pub(crate) sides: Vec<&'a Summary>,
     /// The loop of a poster, and the callouts that its screen has.
     pub(crate) callout: Option<(&'a Clip, &'a Callout)>,
     /// The beats of the statement, at the time that is drawn.
@@ -88,7 +91,8 @@ impl<'a> Renderer<'a> {
             diagram: OnceLock::new(),
             highlight: Highlight::default(),
             profile: None,
-            axes: Vec::new(),
+            scales: Vec::new(),
+            sides: Vec::new(),
             callout: None,
             beats: Beats::default(),
             widens: width.is_none() && !positions.is_empty(),
@@ -147,7 +151,7 @@ impl<'a> Renderer<'a> {
             let ids = self.replay.figures().into_iter().map(|name| name.id);
             not_found("figure", &query.id, [DIAGRAM.to_owned()].into_iter().chain(ids))
         })?;
-        let snapshot = on_shared_axis(&snapshot, &self.axes).unwrap_or(snapshot);
+        let snapshot = on_shared_scale(&snapshot, &self.scales).unwrap_or(snapshot);
         let snapshot = if self.changes.is_empty() {
             snapshot
         } else {
@@ -188,9 +192,9 @@ impl<'a> Renderer<'a> {
         self.replay.figure_for(query, Instant::from_secs(at))
     }
 
-    /// The time axis of a figure that follows one operation.
-    pub(crate) fn axis(&self, query: &Query, at: f64) -> Option<TimeMap> {
-        drawing::of(&self.replay.figure_for(query, Instant::from_secs(at))?).time_map.clone()
+    /// The scales of a figure, for the other sides of a race.
+    pub(crate) fn scale(&self, query: &Query, at: f64) -> Option<Scale> {
+        Scale::of(&self.replay.figure_for(query, Instant::from_secs(at))?)
     }
 
     /// A chart with its title and legend. With a cursor, the legend has the values at that time.
@@ -209,6 +213,7 @@ impl<'a> Renderer<'a> {
             duration: summary.duration,
             window: summary.window,
             faults: &summary.faults,
+            sides: &self.sides,
             ..ChartOptions::default()
         };
         let heading_height = chart::figure(chart_data, &options).height - options.height;

@@ -13,7 +13,7 @@ pub mod value_range;
 
 use std::fmt::Write as _;
 
-use netsplit_base::summary::{Chart, FaultSpan};
+use netsplit_base::summary::{Chart, FaultSpan, Summary};
 
 use crate::geometry::{Point, Rect};
 use crate::number::print;
@@ -60,6 +60,8 @@ pub struct ChartOptions<'a> {
     pub log: bool,
     /// The corresponding chart of the baseline run.
     pub baseline: Option<&'a Chart>,
+    /// The sides of a race. The y axis also covers their charts of the same id.
+    pub sides: &'a [&'a Summary],
     /// Style of the lines.
     pub style: Style,
 }
@@ -88,6 +90,7 @@ impl Default for ChartOptions<'_> {
             hidden: &[],
             log: false,
             baseline: None,
+            sides: &[],
             style: Style::Line,
         }
     }
@@ -114,9 +117,11 @@ fn draw_plot(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
     let traces = trace::visible_traces(chart, options);
     let baseline_traces = options.baseline.map(|chart| trace::visible_traces(chart, options));
     let baseline_traces = baseline_traces.unwrap_or_default();
+    let rivals = options.sides.iter().flat_map(|side| &side.charts).filter(|it| it.id == chart.id);
+    let rivals: Vec<_> = rivals.flat_map(|rival| trace::visible_traces(rival, options)).collect();
     let scale = YScale::covering(
         chart.unit,
-        traces.iter().chain(&baseline_traces).flat_map(trace::Trace::value_range),
+        traces.iter().chain(&baseline_traces).chain(&rivals).flat_map(trace::Trace::value_range),
         options.log && options.style != Style::Stacked,
         (plot.y, plot.bottom()),
     );

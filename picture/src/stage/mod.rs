@@ -190,7 +190,7 @@ impl Stage {
         controls
     }
 
-    /// The frames of each side, on one time axis. A picture that has no statement draws the callout that would repeat it.
+    /// The frames of each side, on shared scales. A picture that has no statement draws the callout that would repeat it.
     pub(crate) fn figures(
         &self,
         room: FigureRoom,
@@ -212,6 +212,7 @@ impl Stage {
             let mut renderer =
                 Renderer::new(&panel.document, &panel.run, Some(room.width), room.height)?;
             renderer.profile = profile.as_deref();
+            renderer.sides = self.panels.iter().map(|side| &side.run.summary).collect();
             renderer.widens = room.widens;
             renderer.crops_design = room.height.is_none() && times.instants.len() == 1;
             renderer.highlight = panel.highlight.clone();
@@ -229,12 +230,12 @@ impl Stage {
         let mut figures = vec![Vec::new(); sides.len()];
         for &at in &times.instants {
             let racing = sides.iter().filter(|_| self.is_race());
-            let axes: Vec<_> =
-                racing.filter_map(|(renderer, id)| renderer.axis(&query(id, at), at)).collect();
+            let scales: Vec<_> =
+                racing.filter_map(|(renderer, id)| renderer.scale(&query(id, at), at)).collect();
             for (((renderer, id), panel), frames) in
                 sides.iter_mut().zip(&self.panels).zip(&mut figures)
             {
-                renderer.axes.clone_from(&axes);
+                renderer.scales.clone_from(&scales);
                 if has_statement {
                     let is_still = times.instants.len() == 1;
                     renderer.beats =

@@ -16,6 +16,7 @@ use netsplit_replay::figures::continuity::{Continuity, Gesture};
 use netsplit_replay::figures::drawing::{Drawing, Style};
 use netsplit_replay::figures::episode::FinalState;
 use netsplit_replay::figures::example::Occurrence;
+use netsplit_replay::figures::scale::{Scale, on_shared_scale};
 use netsplit_replay::figures::{Figure, drawing};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::editing::apply;
@@ -188,6 +189,23 @@ fn a_shorter_outage_and_a_lower_peak_look_smaller_after_a_drag() {
     let spread = waves.steady(&waves.drag("global.load", "0.5"), false);
     let [_, height] = drawing::of(&spread).histogram_fill.unwrap();
     assert!((height - 0.5).abs() < 0.05, "half of the clients give a peak of {height}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn the_peaks_of_a_race_are_as_tall_as_their_labels_say() {
+    let lab = Opening::of("retry-jitter");
+    let sides =
+        ["none", "additive", "full"].map(|jitter| lab.steady(&lab.drag("jitter", jitter), false));
+    let scales: Vec<_> = sides.iter().filter_map(Scale::of).collect();
+    let rates_per_height = sides.each_ref().map(|side| {
+        let shared = on_shared_scale(side, &scales).unwrap();
+        let drawing = drawing::of(&shared);
+        let digits: String = drawing.histogram_labels[1].matches(char::is_numeric).collect();
+        digits.parse::<f64>().unwrap() / drawing.histogram_fill.unwrap()[1]
+    });
+    let is_equal = |rate: &f64| (rate / rates_per_height[0] - 1.0).abs() < 0.01;
+    assert!(rates_per_height.iter().all(is_equal), "{rates_per_height:?}");
 }
 
 #[test]

@@ -125,6 +125,9 @@ pub(super) fn menu_target(event: &Event, topology: &Topology) -> Option<MenuTarg
 pub(super) struct FittedChartProps {
     pub summary: Shared<Summary>,
     pub baseline: Option<Shared<Baseline>>,
+    /// The results of all sides of a race.
+    #[prop_or_default]
+    pub sides: Vec<Shared<Summary>>,
     pub cursor: f64,
     /// Id of the chart to show first.
     pub wanted: Option<String>,
@@ -142,6 +145,7 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
         return html! { <p class="c-chart" ref={node_ref}>{ "This run has no charts." }</p> };
     };
     let mut baseline_charts = props.baseline.iter().flat_map(|baseline| &baseline.summary.charts);
+    let sides: Vec<&Summary> = props.sides.iter().map(|side| &**side).collect();
     let options = ChartOptions {
         width,
         height,
@@ -150,6 +154,7 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
         window: summary.window,
         faults: &summary.faults,
         baseline: baseline_charts.find(|chart| chart.id == shown_chart.id),
+        sides: &sides,
         ..ChartOptions::default()
     };
     let names = charts.iter().map(|chart| (chart.id.clone(), chart.title.clone()));

@@ -123,7 +123,7 @@ pub struct Drawing {
     pub histogram: Vec<(u32, u32)>,
     /// The name of the histogram, and the label of its peak.
     pub histogram_labels: [String; 2],
-    /// The parts of its width and height that the histogram fills, if it keeps the scale of an earlier run.
+    /// The parts of its width and height that the histogram fills, if it has the scale of an earlier run or of a race.
     #[serde(skip)]
     pub histogram_fill: Option<[f64; 2]>,
     /// The positions of simulated times.

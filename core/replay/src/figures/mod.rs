@@ -26,7 +26,7 @@ pub mod queue;
 pub mod replicas;
 pub mod request;
 pub mod ring;
-mod scale;
+pub mod scale;
 pub mod system;
 pub mod tags;
 pub mod time_map;

@@ -1,9 +1,65 @@
-//! Keeps the scales of a drawing after a change, so that a shorter outage looks shorter and a lower peak lower.
+//! Keeps the scales of a drawing after a change and across a race, so that a shorter outage looks shorter and a lower peak lower.
 
+use super::Figure;
 use super::drawing::Drawing;
+use super::time_map::TimeMap;
 
 /// An operation that would end left of this position on an earlier axis is too crowded to read there.
 const MIN_END_POSITION: f64 = 0.3;
+
+/// The scales of a figure that the sides of a race share.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Scale {
+    /// The time axis of one operation.
+    Operation(TimeMap),
+    /// The axes of a timeline with a histogram.
+    Timeline(LinearScale),
+}
+
+/// What the whole width and height of a timeline stand for.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct LinearScale {
+    seconds: f64,
+    /// Per second, because the bins of a longer timeline count for longer.
+    peak_rate: f64,
+}
+
+impl Scale {
+    /// The scales that a figure has by itself.
+    pub fn of(figure: &Figure) -> Option<Self> {
+        let drawing = &figure.drawing;
+        let linear = drawing.linear_scale().filter(|_| !drawing.histogram.is_empty());
+        drawing.time_map.clone().map(Self::Operation).or(linear.map(Self::Timeline))
+    }
+}
+
+/// Redraws one side of a race on the scales that all sides share. `scales` may include the figure's own. `None` if there is nothing to share.
+pub fn on_shared_scale(figure: &Figure, scales: &[Scale]) -> Option<Figure> {
+    let (mut maps, mut timelines) = (Vec::new(), Vec::new());
+    for scale in scales {
+        match scale {
+            Scale::Operation(map) => maps.push(map.clone()),
+            Scale::Timeline(linear) => timelines.push(*linear),
+        }
+    }
+    let unshared = Scale::of(figure).filter(|_| !scales.is_empty())?;
+    let mut aligned = figure.clone();
+    match unshared {
+        Scale::Operation(fitted) => {
+            let shared =
+                Some(&maps).filter(|maps| !maps.is_empty()).map(|it| fitted.shared_with(it))?;
+            aligned.drawing.map_positions(&|position| fitted.convert(position, &shared));
+            aligned.drawing.time_map = Some(shared);
+        }
+        Scale::Timeline(fitted) => {
+            aligned.drawing.shrink_to(timelines.iter().fold(fitted, |shared, other| LinearScale {
+                seconds: shared.seconds.max(other.seconds),
+                peak_rate: shared.peak_rate.max(other.peak_rate),
+            }));
+        }
+    }
+    Some(aligned)
+}
 
 impl Drawing {
     /// Moves an operation onto the axis that it had at `first`, unless it has become slower, and marks where it ended `before` the last change.
@@ -31,22 +87,31 @@ impl Drawing {
 
     /// Gives a timeline and its histogram the scales that they had at `first`, as far as they fit.
     pub(super) fn keep_linear_scale(&mut self, first: &Self) {
-        let lengths = self.axis.linear_length().zip(first.axis.linear_length());
-        let Some((length, first_length)) = lengths.filter(|_| self.time_map.is_none()) else {
-            return;
-        };
-        let ratio = length / first_length;
-        let width = ratio.clamp(MIN_END_POSITION, 1.0);
+        if let Some(scale) = first.linear_scale() {
+            self.shrink_to(scale);
+        }
+    }
+
+    fn linear_scale(&self) -> Option<LinearScale> {
+        let seconds = self.axis.linear_length().filter(|_| self.time_map.is_none())?;
+        let [width, height] = self.histogram_fill.unwrap_or([1.0; 2]);
+        let peak = self.histogram.iter().map(|bin| bin.0 + bin.1).fold(1, u32::max);
+        let bin_seconds = seconds * width / self.histogram.len().max(1) as f64;
+        Some(LinearScale { seconds, peak_rate: f64::from(peak) / height / bin_seconds })
+    }
+
+    /// Draws a timeline on larger scales. One that would get too crowded keeps a part of its width.
+    fn shrink_to(&mut self, outer: LinearScale) {
+        let Some(fitted) = self.linear_scale() else { return };
+        let width = (fitted.seconds / outer.seconds).clamp(MIN_END_POSITION, 1.0);
         if width < 1.0 {
             self.map_positions(&|position| {
                 if position > 1.0 { position } else { position * width }
             });
         }
-        let [peak, first_peak] = [&*self, first].map(|drawing| {
-            f64::from(drawing.histogram.iter().map(|bin| bin.0 + bin.1).fold(1, u32::max))
-        });
-        // A bin of a longer timeline counts for longer, so heights compare as rates.
-        self.histogram_fill = Some([width, (peak / ratio / first_peak).min(1.0)]);
+        let height = (fitted.peak_rate / outer.peak_rate).min(1.0);
+        let fill = self.histogram_fill.unwrap_or([1.0; 2]);
+        self.histogram_fill = Some([fill[0] * width, fill[1] * height]);
     }
 
     /// Moves everything along the time axis.

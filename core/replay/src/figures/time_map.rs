@@ -3,8 +3,6 @@
 use netsplit_base::sort;
 use serde::{Deserialize, Serialize};
 
-use super::Figure;
-
 /// The position that an endless operation approaches. Marks beyond it belong to the edge of the figure.
 const LIMIT: f64 = 0.98;
 
@@ -75,17 +73,6 @@ impl TimeMap {
         }
         Self { knots, duration: self.duration }
     }
-}
-
-/// Redraws one side of a race on the axis that all sides share, so that the slower operation is longer. `axes` may include the figure's own.
-/// `None` if there is no axis to share.
-pub fn on_shared_axis(figure: &Figure, axes: &[TimeMap]) -> Option<Figure> {
-    let fitted = figure.drawing.time_map.as_ref().filter(|_| !axes.is_empty())?;
-    let shared = fitted.shared_with(axes);
-    let mut aligned = figure.clone();
-    aligned.drawing.map_positions(&|position| fitted.convert(position, &shared));
-    aligned.drawing.time_map = Some(shared);
-    Some(aligned)
 }
 
 #[cfg(test)]

@@ -4,8 +4,8 @@ use netsplit_labs::view::Pictures;
 use netsplit_replay::figures::architecture::blueprint::LabelChange;
 use netsplit_replay::figures::beats::Beats;
 use netsplit_replay::figures::continuity::Gesture;
-use netsplit_replay::figures::time_map::{TimeMap, on_shared_axis};
-use netsplit_replay::figures::{design, drawing};
+use netsplit_replay::figures::design;
+use netsplit_replay::figures::scale::{Scale, on_shared_scale};
 use netsplit_session::session::explainer::FindingKey;
 use netsplit_session::session::prefetch::CurveQuery;
 use netsplit_session::session::simple_view::blueprint;
@@ -45,12 +45,13 @@ pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
     };
     let chart = variant.run().filter(|_| shows_chart).map(|run| {
         let cursor = quantize_cursor(cursor, run.summary.duration);
-        html! { <FittedChart key={state.panel.linked_chart().unwrap_or_default()} summary={run.summary.clone()} baseline={None} {cursor} wanted={state.panel.linked_chart().map(str::to_owned)} /> }
+        let sides: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
+        html! { <FittedChart key={state.panel.linked_chart().unwrap_or_default()} summary={run.summary.clone()} baseline={None} {sides} {cursor} wanted={state.panel.linked_chart().map(str::to_owned)} /> }
     });
     let mut gesture = state.gesture();
     gesture.is_active |= state.race.is_pending(&state.settings);
-    let rival_axes = state.race.rival_axes(variant.id);
-    html! { <Pane beats={shown_beats(state)} changes={changes(state, variant)} shows_traffic={state.shows_traffic()} variant={variant.clone()} {rival_axes} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
+    let rival_scales = state.race.rival_scales(variant.id);
+    html! { <Pane beats={shown_beats(state)} changes={changes(state, variant)} shows_traffic={state.shows_traffic()} variant={variant.clone()} {rival_scales} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
 }
 
 /// The labels in which a side differs from the side that was first when the race opened.
@@ -86,7 +87,7 @@ fn wanted_points(state: &State, side: SideId) -> Option<(String, CurveQuery)> {
 struct PaneProps {
     variant: Variant,
     beats: Beats,
-    rival_axes: Vec<TimeMap>,
+    rival_scales: Vec<Scale>,
     changes: Vec<LabelChange>,
     shows_traffic: bool,
     wanted: Wanted,
@@ -103,17 +104,17 @@ fn Pane(props: &PaneProps) -> Html {
     let variant = &props.variant;
     let attempt = use_state(|| 0);
     let Picture { figure, frame } = use_variant(variant, *attempt, &props.wanted, &props.dispatch);
-    use_memo(figure.as_ref().and_then(|figure| drawing::of(figure).time_map.clone()), |axis| {
-        props.dispatch.dispatch(Action::Raced(RaceReport::Axis(variant.id, axis.clone())));
+    use_memo(figure.as_ref().and_then(|figure| Scale::of(figure)), |scale| {
+        props.dispatch.dispatch(Action::Raced(RaceReport::Scale(variant.id, scale.clone())));
     });
     let aligned = use_memo(
-        (figure, props.rival_axes.clone(), props.changes.clone()),
-        |(figure, axes, changes)| {
+        (figure, props.rival_scales.clone(), props.changes.clone()),
+        |(figure, scales, changes)| {
             let mut figure = figure.clone()?;
             if !changes.is_empty() {
                 figure = Shared::new(design::with_changes(&figure, changes));
             }
-            Some(on_shared_axis(&figure, axes).map_or(figure, Shared::new))
+            Some(on_shared_scale(&figure, scales).map_or(figure, Shared::new))
         },
     );
     let figure = (*aligned).clone();

@@ -5,7 +5,7 @@ mod curves;
 mod setup;
 
 use netsplit_base::summary::CheckOutcome;
-use netsplit_replay::figures::time_map::TimeMap;
+use netsplit_replay::figures::scale::Scale;
 use netsplit_session::race::differences::{Difference, Differences};
 use netsplit_session::race::lineup::{Lineup, LineupRequest};
 use netsplit_session::race::numbers::race_metrics;
@@ -101,8 +101,8 @@ pub enum RaceReport {
     Finished(SideId, Shared<VariantResult>),
     /// Points of a side's curve, with the version of the settings that they start from.
     Points(SideId, u32, Curve),
-    /// The figure of a side has another time axis, or none.
-    Axis(SideId, Option<TimeMap>),
+    /// The figure of a side has other scales, or none.
+    Scale(SideId, Option<Scale>),
     /// The statement.
     Weighed(TradeOffKey, TradeOff),
 }
@@ -135,8 +135,8 @@ pub(crate) struct Race {
     /// True while `metrics` were chosen for these differences, so that no shared slider swaps them.
     keeps_metrics: bool,
     curves: SideCurves,
-    /// The time axis that each side's figure would have alone.
-    axes: Shared<Vec<(SideId, TimeMap)>>,
+    /// The scales that each side's figure would have alone.
+    scales: Shared<Vec<(SideId, Scale)>>,
     trade_off: Option<Shared<(TradeOffKey, TradeOff)>>,
 }
 
@@ -181,10 +181,10 @@ impl Race {
             RaceMessage::Report(RaceReport::Points(side, version, curve)) => {
                 self.curves.add(side, version, curve);
             }
-            RaceMessage::Report(RaceReport::Axis(side, axis)) => {
-                let axes = self.axes.change();
-                axes.retain(|(other, _)| *other != side);
-                axes.extend(axis.map(|axis| (side, axis)));
+            RaceMessage::Report(RaceReport::Scale(side, scale)) => {
+                let scales = self.scales.change();
+                scales.retain(|(other, _)| *other != side);
+                scales.extend(scale.map(|scale| (side, scale)));
             }
             RaceMessage::Report(RaceReport::Weighed(key, trade_off)) => {
                 self.trade_off = Some(Shared::new((key, trade_off)));
@@ -399,9 +399,9 @@ impl Race {
                 && self.setup.fixed.iter().all(|fixed| fixed != name)
     }
 
-    /// The time axes of all sides but this one.
-    pub(crate) fn rival_axes(&self, side: SideId) -> Vec<TimeMap> {
-        self.axes.iter().filter(|(other, _)| *other != side).map(|(_, axis)| axis.clone()).collect()
+    /// The scales of all sides but this one.
+    pub(crate) fn rival_scales(&self, side: SideId) -> Vec<Scale> {
+        self.scales.iter().filter(|(other, _)| *other != side).map(|(_, it)| it.clone()).collect()
     }
 
     pub(crate) fn curves(&self) -> &SideCurves {

@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
+use netsplit_base::unit::Unit;
 use netsplit_engine::observer::TimeAxis;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -126,8 +127,9 @@ impl Excerpt {
         let axis_seconds = (range.1 - range.0).as_secs() / AXIS_FILL_FRACTION;
         figure.drawing.ticks =
             linear_ticks(range.0.as_secs() - 0.01 * axis_seconds, axis_seconds, false);
-        figure.drawing.histogram_labels =
-            ["Attempts".to_owned(), format!("peak: {}", peak_count(&figure.drawing.histogram))];
+        let peak = f64::from(peak_count(&figure.drawing.histogram));
+        let peak_rate = Unit::PerSecond.print(peak * HISTOGRAM_BINS as f64 / axis_seconds);
+        figure.drawing.histogram_labels = ["Attempts".to_owned(), format!("peak: {peak_rate}")];
         figure.drawing.callout = if requests.iter().all(|(_, is_retried)| !is_retried) {
             Style::Plain.label("None of these requests is retried")
         } else if has_waves(&retry_histogram) {
