@@ -22,7 +22,7 @@ use netsplit_replay::replay::{Replay, narration};
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
 use netsplit_scenario::evaluation::harm_list::{HarmList, Work};
 use netsplit_scenario::evaluation::incident::is_incident_metric;
-use netsplit_scenario::runner::evaluate;
+use netsplit_scenario::runner::{evaluate, evaluate_trial};
 use netsplit_scenario::scenario::built_in::is_lab;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::scenario::{Document, POSITIONS};
@@ -488,7 +488,7 @@ impl RunStore {
         }
         let stored = self.entry(&run.key);
         if detail == Detail::Harms {
-            let (summary, harms) = (without_series(evaluate(&facts)), HarmList::of(&facts));
+            let (summary, harms) = (without_series(evaluate_trial(&facts)), HarmList::of(&facts));
             stored.rerun = Some(Arc::new(Rerun { summary, harms }));
         } else if !needs_summary {
             stored.answers = Some(Arc::new(Design::evaluate_facts(&facts, None)));

@@ -38,11 +38,12 @@ fn window_thirds(plan: &Plan) -> [Range<Instant>; 3] {
 }
 
 impl Measurements {
-    pub(super) fn of(plan: &Plan, recording: &Recording) -> Self {
+    pub(super) fn of(facts: &EvaluationContext<'_>) -> Self {
+        let (plan, recording) = (facts.plan, facts.recording);
         let nodes = 0..plan.shape.topology.nodes.len() as u16;
         Self {
             node_loads: nodes.map(|node| node_load(plan, recording, node)).collect(),
-            harms: HarmList::of(&EvaluationContext::new(plan, recording)),
+            harms: HarmList::of(facts),
         }
     }
 }

@@ -11,7 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
 use netsplit_scenario::evaluation::harm_list::HarmList;
-use netsplit_scenario::runner::evaluate;
+use netsplit_scenario::runner::evaluate_trial;
 use netsplit_scenario::runner::record;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::settings::{Role, Setting};
@@ -106,15 +106,16 @@ impl Job {
         let recording = record(&self.plan, self.seed, Level::Totals);
         let facts = EvaluationContext::new(&self.plan, &recording);
         skip_fault_free_run(&facts);
-        let summary = evaluate(&facts);
-        self.measurements.get_or_init(|| Arc::new(Measurements::of(&self.plan, &recording)));
+        let summary = evaluate_trial(&facts);
+        self.measurements.get_or_init(|| Arc::new(Measurements::of(&facts)));
         summary
     }
 
     /// Like [`Self::run`], but also diagnoses the run, so that its caveats include those about unset defaults.
     pub fn run_diagnosed(&self) -> Summary {
         let run = experiment::diagnosis::diagnosed_run(&self.plan, self.seed);
-        self.measurements.get_or_init(|| Arc::new(Measurements::of(&run.plan, &run.recording)));
+        let facts = EvaluationContext::new(&run.plan, &run.recording);
+        self.measurements.get_or_init(|| Arc::new(Measurements::of(&facts)));
         run.summary
     }
 }
@@ -162,7 +163,8 @@ impl<'a> Simulator<'a> {
         run: &runner::Run,
         seed: u32,
     ) -> Sample {
-        let measurements = Arc::new(Measurements::of(&run.plan, &run.recording));
+        let facts = EvaluationContext::new(&run.plan, &run.recording);
+        let measurements = Arc::new(Measurements::of(&facts));
         let known_run = Arc::new(Run::new(&run.plan, run.summary.clone(), seed, measurements));
         self.first_seed = seed;
         self.store.get_mut().insert_measured(&key_of(document, seed), Arc::clone(&known_run));

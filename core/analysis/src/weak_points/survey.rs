@@ -300,7 +300,7 @@ fn simulate_with(
     let facts = EvaluationContext::new(plan, &recording);
     skip_fault_free_run(&facts);
     fault_free.offer_to(&facts);
-    let (summary, harms) = (runner::evaluate(&facts), HarmList::of(&facts));
+    let (summary, harms) = (runner::evaluate_trial(&facts), HarmList::of(&facts));
     (Run { plan: Arc::clone(plan), recording: Arc::clone(&recording), summary }, harms)
 }
 

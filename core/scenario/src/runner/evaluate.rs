@@ -26,6 +26,16 @@ pub fn evaluate_recording(plan: &Plan, recording: &Recording) -> Summary {
 
 /// Like [`evaluate_recording`], for a context whose derived data the caller also uses.
 pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
+    Summary {
+        charts: evaluation::charts(facts, &|_| true),
+        curves: evaluation::curves(facts),
+        state_timelines: evaluation::timelines(facts),
+        ..evaluate_trial(facts)
+    }
+}
+
+/// What a comparison reads of a run: no charts, curves or timelines.
+pub fn evaluate_trial(facts: &EvaluationContext<'_>) -> Summary {
     let plan = facts.plan;
     let recording = facts.recording;
     let metrics = evaluation::measure(facts, None);
@@ -47,7 +57,6 @@ pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
             && warnings.iter().all(|warning| warning.text != notice.text)
     });
     caveats.append(&mut warnings);
-    let charts = evaluation::charts(facts, &|_| true);
     let mut summary = Summary {
         engine: ENGINE.to_owned(),
         topology: plan.shape.topology.clone(),
@@ -55,9 +64,9 @@ pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
         window: (facts.window().0.as_secs(), facts.window().1.as_secs()),
         nodes: evaluation::node_summaries(facts),
         routes: evaluation::route_summaries(facts),
-        charts,
-        curves: evaluation::curves(facts),
-        state_timelines: evaluation::timelines(facts),
+        charts: Vec::new(),
+        curves: Vec::new(),
+        state_timelines: Vec::new(),
         latencies: facts.get::<Latencies>().histogram.clone(),
         metrics,
         verdicts,
@@ -248,6 +257,9 @@ pub fn objective(
                 Some((metric, value, text)) => {
                     let value_says = match split_metric_id(id) {
                         (_, Some(_)) => format!("{} is {text}.", Sentence::metric(metric)),
+                        _ if metric.unit == Unit::Count => {
+                            format!("{} is {text}.", Sentence::metric(metric))
+                        }
                         (_, None) => format!("{} is {text}.", metric.name),
                     };
                     let note = metric.note.as_ref().map(|note| format!(" {note}"));

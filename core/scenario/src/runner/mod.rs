@@ -7,7 +7,9 @@ pub(crate) mod evaluate;
 mod hidden_causes;
 mod model_limits;
 
-pub use evaluate::{evaluate, evaluate_recording, measured_objective, objective, objective_of};
+pub use evaluate::{
+    evaluate, evaluate_recording, evaluate_trial, measured_objective, objective, objective_of,
+};
 
 use std::sync::Arc;
 

@@ -397,7 +397,7 @@ fn count_clause(
 fn counted_words(harm: &MeasuredHarm) -> (&'static str, &'static str, &'static str) {
     match (harm.damage, &harm.victim, harm.metric.as_deref()) {
         (_, Victim::AsyncCalls(..), _) => {
-            ("async call", "fails, so its work is lost", "fail, so their work is lost")
+            ("async call", "fails, so its work may be lost", "fail, so their work may be lost")
         }
         (_, _, Some("rows_untold")) => {
             ("committed row", "never gets its event", "never get their event")

@@ -172,7 +172,7 @@ fn a_move_takes_at_most_fifteen_simulations_and_keeps_its_sentence() {
         let (finding, [until_finding, total]) = show_rate(&mut session, run, Some(before), rate);
         // The run, its traced rerun, seven more seeds and three runs for the trigger; then three neighbouring positions.
         assert!(until_finding <= 12, "{until_finding}");
-        assert_eq!(total, 15);
+        assert_eq!(total, 15, "{until_finding} until the finding");
         let [before, after] = [before, rate].map(|rate| lab_with_rate(&format!("{rate}/s")));
         let fresh_run = runner::run(&after, 1).unwrap();
         let brief =
@@ -281,10 +281,9 @@ fn a_screen_simulates_its_run_its_trace_and_the_run_without_the_incident_once_ea
     // The trigger of a failed SLO is confirmed on the next seed, with and without the incident.
     for (bound, own_runs, calm_runs) in [("20ms", 3, 2), ("10s", 2, 1)] {
         let mut session = Session::new();
-        // The second screen has another incident, and so the same run without it.
-        for (run, factor, total) in
-            [(1, 10, own_runs + calm_runs), (2, 20, 2 * own_runs + calm_runs)]
-        {
+        // The third screen returns to the first design.
+        let runs = own_runs + calm_runs;
+        for (run, factor, total) in [(1, 10, runs), (2, 20, 2 * runs), (3, 10, 2 * runs)] {
             let scenario = design(factor, bound);
             let request =
                 RunRequest { run, scenario: scenario.clone(), seed: 1, view: View::default() };

@@ -1,6 +1,6 @@
 //! The delivery history of each event, rebuilt from the observations of brokers and subscribers.
 
-use netsplit_base::collections::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet, UnorderedMap};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, EvaluationContext, IN_TRANSIT};
 use netsplit_engine::plan::{Plan, Shape};
@@ -92,7 +92,7 @@ impl Derived for DeliveryHistories {
             subscriber_indices: subscriber_indices(&facts.plan.shape, &routes),
             shape: &facts.plan.shape,
             routes,
-            first_history_index: SortedMap::new(),
+            first_history_index: UnorderedMap::default(),
             histories: Vec::new(),
         };
         for observation in &facts.recording.observations {
@@ -170,7 +170,7 @@ struct HistoryBuilder<'a> {
     shape: &'a Shape,
     routes: SortedMap<RequestKind, Vec<u16>>,
     /// Index of the first delivery history of each event.
-    first_history_index: SortedMap<EventId, usize>,
+    first_history_index: UnorderedMap<EventId, usize>,
     histories: Vec<DeliveryHistory>,
 }
 

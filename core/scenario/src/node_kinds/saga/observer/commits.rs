@@ -1,6 +1,6 @@
 //! Indexes the commits of a run by the saga step that caused them.
 
-use netsplit_base::collections::{SortedMap, SortedSet};
+use netsplit_base::collections::{SortedMap, SortedSet, UnorderedMap};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::accesses::accesses;
@@ -16,7 +16,7 @@ use crate::stores::holds_data;
 pub(super) struct Commits {
     /// The node and number of each transaction commit that survives the run.
     pub(super) surviving: SortedSet<(u16, u32)>,
-    executions: SortedMap<IdempotencyKey, Balance>,
+    executions: UnorderedMap<IdempotencyKey, Balance>,
     rejected: SortedSet<IdempotencyKey>,
     plain_writes: SortedMap<(IdempotencyKey, u16), PlainWrites>,
 }
@@ -50,7 +50,7 @@ impl PlainWrites {
 
 impl Commits {
     pub(super) fn of(facts: &EvaluationContext<'_>) -> Self {
-        let mut executions: SortedMap<_, Balance> = SortedMap::new();
+        let mut executions: UnorderedMap<_, Balance> = UnorderedMap::default();
         let mut rejected = SortedSet::new();
         for observation in &facts.recording.observations {
             if let Observed::Saga { saga, change } = observation.what
