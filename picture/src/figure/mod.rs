@@ -38,7 +38,7 @@ pub(crate) use flow::{Painting, paint_cards};
 pub const SMALLEST: (f64, f64) = (320.0, 220.0);
 
 /// Width beside the callout that the page uses for stepping to other requests.
-const STEPPER_WIDTH: f64 = 100.0;
+const STEPPER_WIDTH: f64 = 130.0;
 
 /// The least height of a transaction's lane, and the height of the callout and axis around the lanes, in ems.
 const TRANSACTION_LANE: f64 = 1.8;

@@ -24,7 +24,8 @@ export const tests = {
   "an embed steps through requests": async (world) => {
     const page = await world.open("?lab=outbox&embed=1&autoplay=0", { viewport: { width: 360, height: 600 } });
     await shows(page.locator(FIGURE), /Missing event/);
-    await button(page, "Previous request").click();
+    await page.locator(".request-stepper").getByText(/^Request \d+ of \d+/).waitFor();
+    await button(page, "Next request").click();
     await shows(page.locator(FIGURE), /event handled/);
   },
 };

@@ -84,7 +84,7 @@ export const tests = {
   "a step waits for the reader's drag, which shifts nothing": async (world) => {
     const page = await world.open("?lab=start");
     await page.locator("[data-go=next]").click();
-    await shows(sentence(page), /^Your turn: raise Attempts to 2\.$/);
+    await shows(sentence(page), /^Your turn: drag Attempts to 2\.$/);
     assert.equal((await page.locator(".step-text").innerText()).trim(), "App 2 is still down, so why does no request fail?");
     await settled(page);
     assert.equal(await typed(page, "attempts").inputValue(), "1");

@@ -125,10 +125,10 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     };
     let card_count = (page_count + step_count - first_index).max(1);
     let mut text = match &state.screen.heading {
-        Heading::Step { text, hides_setup } => html! {
+        Heading::Step(text) => html! {
             <>
-                { with_colored_names(state, &text.question) }{ " " }
-                <small class={classes!("step-setup", hides_setup.then_some("is-hidden"))}>{ with_colored_names(state, &text.setup) }</small>
+                <small class="step-setup">{ with_colored_names(state, &text.setup) }</small>{ " " }
+                { with_colored_names(state, &text.question) }
             </>
         },
         _ => with_colored_names(state, text),
@@ -163,7 +163,7 @@ fn with_colored_names(state: &StateHandle, text: &str) -> Html {
 /// Draws the screen's heading, given the scenario's question.
 pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
     match &state.screen.heading {
-        Heading::Question | Heading::Step { .. } => question,
+        Heading::Question | Heading::Step(_) => question,
         Heading::Page(heading) => replaced(question, heading),
         Heading::Fault => replaced(question, &state.action_label().unwrap_or_default()),
         // An embed's header has the title.
@@ -234,8 +234,11 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
 /// An answer that is not the statement is folded. After the reader has changed the run, a button restores the step's settings. The button always
 /// takes up its space, so the layout does not shift.
 fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>>) -> Html {
-    let label = "Answer";
     let position = state.settings.lesson_position();
+    // The opening statement is the short answer to a lab's question.
+    let is_opening = state.screen.subject.is_written() && position.step.step_index().is_none();
+    let [label, close_label] =
+        if is_opening { ["More", "Less"] } else { ["Answer", "Hide answer"] };
     let is_outdated =
         state.settings.step_index().is_none() && state.place().is_question_outdated(&state.view);
     let is_answer = state.screen.subject.is_written() && position.step.step_index().is_some();
@@ -245,7 +248,7 @@ fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>
     let place = state.place();
     if place.is_described_run() && place.step == position.step && !is_stated && !is_outdated {
         // The answer is a sibling of `details`, not a child, so that it can fill its own row.
-        return html! { <><details><summary>{ label }</summary></details><p class="answer">{ answer_text(answer, glossary) }</p></> };
+        return html! { <><details><summary><span class="when-open">{ close_label }</span><span class="when-closed">{ label }</span></summary></details><p class="answer">{ answer_text(answer, glossary) }</p></> };
     }
     let is_untouched =
         position.prepared.as_ref().is_some_and(|prepared| **prepared == **state.design());

@@ -20,13 +20,9 @@ pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
         dispatch.dispatch(Action::Play(false));
         dispatch.dispatch(Action::Seek(at));
     };
-    let button = |icon, name, offset: usize| {
-        let seek = seek.clone();
-        let at = trace.examples[(position + offset) % count].0;
-        icon_button(icon, name, false, Callback::from(move |_| seek(at)))
-    };
-    let previous = button(Icon::Earlier, "Previous request", count - 1);
-    let next = button(Icon::Later, "Next request", 1);
+    let (seek_next, next_at) = (seek.clone(), trace.examples[(position + 1) % count].0);
+    let on_next = Callback::from(move |_| seek_next(next_at));
+    let next = icon_button(Icon::Later, "Next request", false, on_next);
     let onchange = move |event: Event| seek(select_value(&event).parse().unwrap_or(0.0));
     // After the user chooses an option, the browser ignores its `selected` attribute. The key therefore changes with the position, which recreates the
     // options.
@@ -35,9 +31,8 @@ pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
     };
     html! {
         <div class="request-stepper">
-            { previous }
             <span>
-                { format!("{}/{count}", position + 1) }
+                { format!("Request {} of {count}", position + 1) }
                 <select aria-label="Request to follow" title="Choose another request" {onchange}>{ for trace.examples.iter().enumerate().map(option) }</select>
             </span>
             { next }

@@ -4,7 +4,9 @@ use netsplit_analysis::views::{Explanation, Operations, RequestQuery, SpaceTime}
 use netsplit_base::panel::{LogFilter, LogLine};
 use netsplit_base::params::shorten;
 use netsplit_base::summary::Summary;
+use netsplit_base::time::Instant;
 use netsplit_labs::view::View;
+use netsplit_replay::figures::cursor::Focus;
 use netsplit_session::session::OpenedLink;
 use netsplit_session::session::checks::checks;
 use netsplit_session::session::metric_groups::chart_of;
@@ -255,7 +257,13 @@ impl Panel {
         match view.evidence() {
             // Seek first, because a seek pans the time range and would override the range that the evidence sets.
             Some(evidence) => {
-                effects![PlaybackMessage::Seek(evidence.at), PanelMessage::ShowEvidence]
+                let request = evidence.requests.last().copied();
+                let focus = request.map(|_| Focus { at: Instant::from_secs(evidence.at), request });
+                effects![
+                    PlaybackMessage::Seek(evidence.at),
+                    PlaybackMessage::Follow(focus),
+                    PanelMessage::ShowEvidence
+                ]
             }
             None => Effects::new(),
         }

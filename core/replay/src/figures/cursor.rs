@@ -48,11 +48,14 @@ impl Focus {
         })
     }
 
-    /// Finds the same request in another run. If the arrival times differ, returns the next request to arrive.
+    /// Finds the same request in another run. Unless it is in flight there at the same time, returns the next request to arrive.
     #[must_use]
     pub fn within(self, recording: &Recording) -> Self {
-        if self.request.is_none_or(|id| Self::request(recording, id) == Some(self)) {
-            return self;
+        let Some(id) = self.request else { return self };
+        if let Some(same) = recording.operations.get(id as usize)
+            && (same.arrived..=same.arrived + same.latency_until(recording.end)).contains(&self.at)
+        {
+            return Self { at: same.arrived, ..self };
         }
         let next = recording.operations.partition_point(|request| request.arrived < self.at);
         Self::request(recording, next as u32).unwrap_or(Self::instant(self.at))

@@ -3,6 +3,7 @@
 use std::iter;
 
 use netsplit_base::panel::{EventKind, LogFilter, LogLine};
+use netsplit_base::params::counted;
 use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
@@ -101,7 +102,7 @@ impl Replay {
         let first_line = lines.first()?;
         let suffix = match lines.len() {
             1 => String::new(),
-            count => format!(", and {} more", count - 1),
+            count => format!(", and {}", counted(count - 1, "more event")),
         };
         Some(format!("{}: {}{suffix}", first_line.place, first_line.says))
     }

@@ -95,11 +95,7 @@ impl Topics {
             ([], 1) => "1 check fails".to_owned(),
             ([], count) => format!("{count} checks fail"),
             (_, 0) => Check::failure_headline(&named, summary).unwrap_or_default(),
-            ([first, others @ ..], count) => {
-                let count = others.len() + count;
-                let noun = if count == 1 { "failure" } else { "failures" };
-                format!("{}, and {count} more {noun}", first.failure)
-            }
+            ([first, others @ ..], count) => first.with_more_failures(others.len() + count),
         }
     }
 }

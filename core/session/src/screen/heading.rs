@@ -2,8 +2,8 @@
 
 use netsplit_labs::view::View;
 
+use super::Lesson;
 use super::task::StepText;
-use super::{Lesson, Statement};
 use crate::session::simple_view::{all_controls, raised_part_sliders};
 
 /// The text above the results.
@@ -12,13 +12,8 @@ pub enum Heading {
     /// The question of the scenario, or the whole text of a step.
     #[default]
     Question,
-    /// The question of a lab's step, above its setup.
-    Step {
-        /// Both parts.
-        text: StepText,
-        /// True while the statement is the instruction, so that the heading must not repeat it.
-        hides_setup: bool,
-    },
+    /// The setup of a lab's step, and its question.
+    Step(StepText),
     /// The heading of a page of the introduction.
     Page(String),
     /// The scenario's title, because its question is about another run or another time.
@@ -28,18 +23,9 @@ pub enum Heading {
 }
 
 impl Heading {
-    pub(super) fn of(
-        view: &View,
-        lesson: &Lesson<'_>,
-        statement: &Statement,
-        is_elsewhere: bool,
-    ) -> Self {
+    pub(super) fn of(view: &View, lesson: &Lesson<'_>, is_elsewhere: bool) -> Self {
         if let Some(text) = lesson.step_text() {
-            let hides_setup = match statement {
-                Statement::Pending => lesson.awaits_target_change(),
-                _ => matches!(statement, Statement::Task(_)),
-            };
-            return Self::Step { text, hides_setup };
+            return Self::Step(text);
         }
         match lesson.page() {
             _ if lesson.step.step_index().is_some() => Self::Question,

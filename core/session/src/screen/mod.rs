@@ -232,7 +232,7 @@ impl Screen {
                 .and_then(|finding| {
                     finding.harm_example.filter(|offer| Some(*offer) != subject.example())
                 }),
-            heading: Heading::of(view, lesson, &statement, is_elsewhere),
+            heading: Heading::of(view, lesson, is_elsewhere),
             plot: match &scorecard {
                 Some(scorecard) => scorecard.plot.clone(),
                 None => Plot::of_numbers(&numbers, topic, lesson, results),

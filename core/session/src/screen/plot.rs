@@ -22,9 +22,10 @@ const MAX_METRIC_TO_PEAK_RATIO: f64 = 1.25;
 const HEALTHY_RATIO: f64 = 0.99;
 
 /// The charts that show how metrics without a line come about: concurrent writes, for example, are lost where replicas diverge.
-const MECHANISM_CHARTS: [(&str, &[&str]); 5] = [
+const MECHANISM_CHARTS: [(&str, &[&str]); 6] = [
     ("differing", &["conflicts", "conflicts_found", "writes_lost", "updates_lost", "items_back"]),
     ("in_doubt", &["left_in_doubt", "locked"]),
+    ("stuck_sagas", &["stuck_sagas"]),
     ("backlog", &["order_p99"]),
     ("connections", &["connections_most", "connections_refused"]),
     ("serving", &["serving", "longest_start"]),

@@ -1,4 +1,4 @@
-//! What a step asks: its question, which is the heading, and its instruction, which is the statement until the reader has followed it.
+//! What a step asks: its text, which is the heading, and the control to use, which the statement names until the reader has done so.
 
 use netsplit_scenario::scenario::{ControlState, Widget};
 
@@ -9,7 +9,7 @@ use crate::session::design::is_lab_design;
 /// The text of a lab's step, in its two parts.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StepText {
-    /// The sentences before the question. In a step with a target, the last one is the instruction.
+    /// The sentences before the question.
     pub setup: String,
     /// The last sentence, or its part after a colon.
     pub question: String,
@@ -19,21 +19,10 @@ impl StepText {
     /// `None` unless the text is a setup followed by a question.
     fn split(text: &str) -> Option<Self> {
         let end = text.rfind(". ").max(text.rfind(": ")).filter(|_| text.ends_with('?'))?;
-        let question = with_initial(&text[end + 2..], str::make_ascii_uppercase);
+        let mut question = text[end + 2..].to_owned();
+        question.get_mut(..1)?.make_ascii_uppercase();
         Some(Self { setup: format!("{}.", &text[..end]), question })
     }
-
-    /// The sentences that prepare the instruction, and the instruction as a clause.
-    fn background_and_instruction(&self) -> (&str, String) {
-        let (background, last) = self.setup.split_at(self.setup.rfind(". ").map_or(0, |at| at + 2));
-        (background, with_initial(last.trim_end_matches('.'), str::make_ascii_lowercase))
-    }
-}
-
-fn with_initial(text: &str, convert: fn(&mut str)) -> String {
-    let mut text = text.to_owned();
-    text.get_mut(..1).map(convert).unwrap_or_default();
-    text
 }
 
 impl Lesson<'_> {
@@ -43,20 +32,16 @@ impl Lesson<'_> {
         StepText::split(&steps.get(self.step.step_index()? as usize)?.says)
     }
 
-    /// The statement that asks for `target`, in the words of the step if it has any.
+    /// The statement that asks for `target`. The text of a step already says what a click does.
     pub(super) fn task(&self, target: &Target) -> Statement {
-        let text = self.step_text();
-        let (background, written) = text.as_ref().map(StepText::background_and_instruction).unzip();
-        let mut words = vec![
-            plain(background.unwrap_or_default()),
-            Words::Name("Your turn:".to_owned()),
-            plain(" "),
-        ];
-        words.extend(match (target, written) {
-            (Target::Part(part), _) => click_instruction(part, self.design),
-            (Target::Control(control), Some(written)) => with_choice(&written, control),
-            (Target::Control(control), None) => control_instruction(control),
-        });
+        let mut words = vec![Words::Name("Your turn:".to_owned()), plain(" ")];
+        match target {
+            Target::Part(part) => {
+                let end = if self.step_text().is_some() { "." } else { " to make it fail." };
+                words.extend([Words::Click, plain(" "), name_of(part, self.design), plain(end)]);
+            }
+            Target::Control(control) => words.extend(control_instruction(control)),
+        }
         Statement::Task(words)
     }
 }
@@ -65,23 +50,10 @@ fn plain(text: &str) -> Words {
     Words::Plain(text.to_owned())
 }
 
-fn click_instruction(part: &str, design: &Design) -> Vec<Words> {
+fn name_of(part: &str, design: &Design) -> Words {
     let (node, instance) = part.split_once('/').unwrap_or((part, ""));
     let label = design.nodes.iter().find(|(name, _)| name == node).map_or(node, |(_, label)| label);
-    let name = format!("{label} {instance}").trim_end().to_owned();
-    vec![Words::Click, plain(" "), Words::Name(name), plain(" to make it fail.")]
-}
-
-/// A slider or a switch marks its goal. A menu cannot, so the instruction names the option.
-fn with_choice(instruction: &str, control: &ControlState) -> Vec<Words> {
-    if matches!(control.editor, Widget::Flag | Widget::Slider { .. }) {
-        return vec![plain(&format!("{instruction}."))];
-    }
-    vec![
-        plain(&format!("{instruction} (")),
-        Words::Name(control.label.clone()),
-        plain(&format!(": {}).", control.label_of(&control.text))),
-    ]
+    Words::Name(format!("{label} {instance}").trim_end().to_owned())
 }
 
 fn control_instruction(control: &ControlState) -> Vec<Words> {
@@ -103,10 +75,7 @@ mod tests {
     fn the_question_follows_the_last_full_stop_or_colon() {
         let text = StepText::split("B is slow. Wait 0.5 s: a timeout: why does it fail?").unwrap();
         assert_eq!(text.question, "Why does it fail?");
-        assert_eq!(
-            text.background_and_instruction(),
-            ("B is slow. ", "wait 0.5 s: a timeout".to_owned())
-        );
+        assert_eq!(text.setup, "B is slow. Wait 0.5 s: a timeout.");
         assert_eq!(["Why?", "Edit it. Then share it."].map(StepText::split), [None, None]);
     }
 }

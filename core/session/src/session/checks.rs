@@ -1,6 +1,7 @@
 //! Combines the SLOs and verdicts of a run into one list with display names.
 
 use netsplit_base::caveat::CaveatCode;
+use netsplit_base::params::counted;
 use netsplit_base::result_names::{COMPARISON_SIGNS, names_verdict, result_id, result_names};
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Evidence, Metric, Summary, Verdict};
@@ -117,6 +118,11 @@ impl Check<'_> {
         self.holds == CheckOutcome::Yes
     }
 
+    /// The failure of this check, and the number of the others.
+    pub(crate) fn with_more_failures(&self, count: usize) -> String {
+        format!("{}, and {}", self.failure, counted(count, "more failure"))
+    }
+
     /// Names the failed checks, or the first of them if they do not all fit on a line. `None` if none has failed.
     pub(crate) fn failure_headline(checks: &[&Self], summary: &Summary) -> Option<String> {
         let mut failed = checks.to_vec();
@@ -133,7 +139,7 @@ impl Check<'_> {
             _ => None,
         };
         let both = both.filter(|text| text.chars().count() <= MAX_HEADLINE_LENGTH);
-        Some(both.unwrap_or_else(|| format!("{}, and {} more", first.failure, others.len())))
+        Some(both.unwrap_or_else(|| first.with_more_failures(others.len())))
     }
 
     /// The outcome in words.

@@ -9,10 +9,10 @@ use netsplit_session::session::checks::checks;
 
 use super::*;
 
-/// The question, and the setup unless it is hidden.
-fn heading(state: &State) -> Option<(&str, Option<&str>)> {
-    let Heading::Step { text, hides_setup } = &state.screen.heading else { return None };
-    Some((&text.question, (!hides_setup).then_some(&text.setup)))
+/// The setup and the question.
+fn heading(state: &State) -> Option<(&str, &str)> {
+    let Heading::Step(text) = &state.screen.heading else { return None };
+    Some((&text.setup, &text.question))
 }
 
 fn chart_title(address: &str) -> Option<String> {
@@ -20,13 +20,13 @@ fn chart_title(address: &str) -> Option<String> {
 }
 
 #[test]
-fn the_instruction_is_in_the_statement_until_the_reader_has_followed_it() {
-    let question = "App 2 is still down, so why does no request fail?";
+fn a_question_has_its_premise_before_and_after_the_readers_change() {
+    let text = ("Raise Attempts to 2.", "App 2 is still down, so why does no request fail?");
     let waiting = settle(visit("?lab=start").after(Action::Approach(Step::Try(0))));
-    assert_eq!(heading(&waiting), Some((question, None)));
-    assert_eq!(waiting.screen.statement.text(), "Your turn: raise Attempts to 2.");
+    assert_eq!(heading(&waiting), Some(text));
+    assert_eq!(waiting.screen.statement.text(), "Your turn: drag Attempts to 2.");
     let done = settle(waiting.after(set_control("attempts", "2", false)));
-    assert_eq!(heading(&done), Some((question, Some("Raise Attempts to 2."))));
+    assert_eq!(heading(&done), Some(text));
     assert!(matches!(done.screen.statement, Statement::Answer(_)));
 }
 
@@ -41,6 +41,10 @@ fn a_number_keeps_its_place_when_the_sentence_is_about_it() {
 
 #[test]
 fn a_metric_without_a_line_has_a_related_chart_or_none() {
+    for (step, title) in [(4, "Stuck sagas"), (5, "Stuck sagas"), (7, "p99 saga duration")] {
+        let address = format!("?lab=saga-orchestration&step={step}");
+        assert_eq!(chart_title(&address).as_deref(), Some(title));
+    }
     assert_eq!(chart_title("?lab=vector-clocks&step=2").as_deref(), Some("Divergent keys"));
     assert_eq!(chart_title("?lab=hedged-requests&step=5").as_deref(), Some("p99 latency"));
     assert_eq!(chart_title("?lab=exactly-once&step=1"), None);
@@ -91,4 +95,23 @@ fn every_step_has_its_own_question_checks_and_chart() {
         }
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn the_figure_draws_the_read_that_the_evidence_names() {
+    for address in ["?lab=quorum&intro=0", "?lab=quorum&step=3"] {
+        let target = StepTarget::Verdict("linearizable".to_owned());
+        let state = settle(visit(address).after(Action::Show(target)));
+        let read = *state.panel.evidence().evidence().unwrap().requests.last().unwrap();
+        assert!(
+            state
+                .panel
+                .evidence()
+                .evidence()
+                .unwrap()
+                .says
+                .contains(&format!("read by request #{read} "))
+        );
+        assert_eq!(state.figure_query("replicas").focus.unwrap().request, Some(read), "{address}");
+    }
 }

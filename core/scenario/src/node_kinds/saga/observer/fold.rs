@@ -1,7 +1,7 @@
 //! The durable state of sagas at one instant, from the logs of the orchestrator and the participants.
 
 use netsplit_base::collections::SortedMap;
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::{BalanceChange, SagaStepPlan};
 use netsplit_engine::recording::{Observation, Recording};
@@ -43,6 +43,11 @@ pub struct SagaStep {
 }
 
 impl Saga {
+    /// The time from its start to its end, or else to `end`.
+    pub(super) fn duration(&self, end: Instant) -> Span {
+        self.outcome().map_or(end, |_| self.progress).since(self.begun)
+    }
+
     /// The id of the client request that started the saga.
     pub fn request(&self) -> u32 {
         self.number as u32

@@ -148,7 +148,7 @@ pub fn dollars(amount: i64) -> String {
     format!("{sign}${digits}")
 }
 
-fn is_stuck(plan: &Plan, recording: &Recording, saga: &Saga) -> bool {
+pub(super) fn is_stuck(plan: &Plan, recording: &Recording, saga: &Saga) -> bool {
     let orchestrator = plan.orchestrator(saga.process);
     let max_step_time = orchestrator.map_or(Span::ZERO, OrchestratorSettings::action_timeout);
     saga.given_up || saga.is_under_way() && saga.progress + max_step_time < recording.end

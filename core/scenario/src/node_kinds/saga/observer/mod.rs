@@ -1,6 +1,7 @@
 //! Saga metrics and verdicts: outcomes, guarantees and progress.
 
 mod balance;
+mod charts;
 mod commits;
 mod effects;
 mod fold;
@@ -41,6 +42,7 @@ use crate::censoring::censoring_time;
 pub(crate) const SAGAS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &guarantees::VERDICTS,
+    charts: &charts::CHARTS,
     tables: &[table::node_table],
     tells: &[log_lines::log_line],
     ..Observer::NONE
@@ -65,7 +67,7 @@ const METRICS: [MetricDefinition; 3] = [
         unit: Unit::Seconds,
         better: Polarity::Lower,
         shown: DisplayPriority::First,
-        line: None,
+        line: Some(("saga_duration", "p99")),
         text: "Saga duration (p99): the 99th percentile of the time from a saga's logged start to its end, for sagas started in the measurement window. A saga that is abandoned, or still running when the run ends, counts with its age.",
         applies: Plan::has_sagas,
         measure: |facts| p99_saga(facts).map(|part| part.amount),
@@ -146,7 +148,7 @@ pub(crate) fn p99_saga(facts: &EvaluationContext<'_>) -> Option<Part> {
     let sagas = facts.get::<AllSagas>();
     let (from, to) = facts.window();
     let end = censoring_time(facts);
-    let duration = |saga: &Saga| saga.outcome().map_or(end, |_| saga.progress) - saga.begun;
+    let duration = |saga: &Saga| saga.duration(end);
     let mut measured_sagas = sagas.0.iter().filter(|saga| (from..to).contains(&saga.begun));
     let mut durations: Vec<Span> = measured_sagas.clone().map(duration).collect();
     let [p99] = quantiles(&mut durations, [0.99]);
