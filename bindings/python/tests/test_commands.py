@@ -211,7 +211,13 @@ def test_every_keyword_is_accepted(tmp_path: Path) -> None:
         "optimize": ([SERVICE, over], {"confirm": 2, "pass_rate": "90%", "minimize": "cost", "latency": "p99"}),
         "report": (
             [SERVICE],
-            {"fixes": 0, "fail_on_harm": ["zone"], "base": "https://example.org/", "baseline": baseline, "verbose": True},
+            {
+                "fixes": 0,
+                "fail_on_harm": ["zone"],
+                "base": "https://example.org/",
+                "baseline": baseline,
+                "verbose": True,
+            },
         ),
         "lint": ([SERVICE], {"all": True}),
         "check": (
