@@ -74,18 +74,33 @@
     document.querySelector(framed ? "#shell" : "#shell .c-results")?.prepend(statement);
   };
 
+  const posterFragment = () => {
+    const isDark = root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+    return [isDark && "dark", matchMedia("(prefers-reduced-motion: reduce)").matches && "still"].filter(Boolean).join("-");
+  };
+
+  const posterImage = (src) => {
+    const poster = Object.assign(document.createElement("img"), { src: `${src}#${posterFragment()}`.replace(/#$/, ""), className: "c-poster", alt: "A preview of the simulation" });
+    poster.style.colorScheme = root.dataset.theme ?? "light dark";
+    return poster;
+  };
+
+  /** Share writes the poster of an iframe into its name, which no server receives. */
+  const ownPoster = framed ? /^netsplit-poster:(.+)$/.exec(self.name)?.[1] : undefined;
+  const showOwnPoster = async () => {
+    const { inlinePoster } = await late("inline-poster");
+    const src = await inlinePoster(ownPoster, root.dataset.engine, (link) => new URL(link, location.href).href === location.href);
+    if (src) document.getElementById("shell")?.append(posterImage(src));
+  };
+
   /** Until the simulator has drawn, shows the lab's moving poster, unless the link changes the run or its picture. */
   const showPoster = () => {
     if (![...asked.keys()].every((name) => /^(lab|e|embed|theme|controls|tiles|heading)$/.test(name))) return;
     if (root.dataset.noPoster?.split(" ").includes(lab)) return;
     const isHome = !String(asked) && !isLabPage;
-    const isDark = root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
-    const fragment = [isDark && "dark", matchMedia("(prefers-reduced-motion: reduce)").matches && "still"].filter(Boolean).join("-");
     const statement = framed ? null : document.querySelector("#shell .because");
     const src = address(`./posters/${lab}${isHome ? ".home" : (statement?.dataset.poster ?? "")}${innerWidth <= 540 ? ".narrow" : ""}.svg`);
-    src.hash = fragment;
-    const poster = Object.assign(document.createElement("img"), { src, className: "c-poster", alt: "A preview of the simulation" });
-    poster.style.colorScheme = root.dataset.theme ?? "light dark";
+    const poster = posterImage(src);
     poster.onload = () => {
       const place = document.querySelector(framed ? "#shell" : "#shell .c-pane");
       place?.append(poster);
@@ -106,7 +121,7 @@
   };
   const isLab = !location.hash && /^[a-z0-9-]+$/.test(lab ?? "");
   if (isLab && !told && !framed && !opaque) tell().catch(() => {});
-  else if (isLab && !elementTheme && location.protocol !== "file:") showPoster();
+  else if (isLab && !elementTheme && !ownPoster && location.protocol !== "file:") showPoster();
 
   /** Resolves when any part of this frame is in the viewport of the top page. */
   const visible = () =>
@@ -143,6 +158,7 @@
 
   /** Loads what few need. */
   const late = (script) => import(address(versioned(script)));
+  if (ownPoster) showOwnPoster().catch(() => {});
 
   /** @param {Event} event Fetches the search for a fix when it reaches the button. A click reports a failed download. */
   const prefetchFixSearch = ({ target }) => {

@@ -7,7 +7,7 @@
  */
 export function showPosterAs(image, { isDark, isStill }) {
   const name = image.matches("source") ? "srcset" : "src";
-  const [address, file] = /^(\S*posters\/[\w.-]+\.svg)(#\S*)?$/.exec(image.getAttribute(name) ?? "") ?? [];
+  const [address, file] = /^(\S*posters\/[\w.-]+\.svg|data:image\/svg\+xml,[^#]*%22dark-still%22[^#]*)(#\S*)?$/.exec(image.getAttribute(name) ?? "") ?? [];
   const fragment = [isDark && "dark", isStill && "still"].filter(Boolean).join("-");
   const wanted = fragment ? `${file}#${fragment}` : file;
   if (wanted && address && wanted !== address) image.setAttribute(name, wanted);

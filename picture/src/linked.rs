@@ -140,11 +140,7 @@ impl LinkedScreen {
         let earlier = designs.earlier.as_ref().filter(|(document, seed)| {
             sides.len() == 1 && (document.value(), *seed) != (main.document.value(), main.seed)
         });
-        // A step's other settings may be invalid without its main change.
-        let earlier_run = earlier.and_then(|(document, seed)| runner::run(document, *seed).ok());
-        let earlier_run = earlier_run.filter(|run| {
-            !lesson.shows_scorecard() || !has_same_results(&run.summary, &main.run.summary)
-        });
+        let earlier_run = earlier.and_then(|earlier| run_to_compare(earlier, &lesson, main.run));
         let summaries: Vec<_> = sides.iter().map(|side| &side.run.summary).collect();
         let differences = differences(sides)?;
         let metrics = race_metrics(&summaries, &lesson.design.outline.tiles);
@@ -174,11 +170,7 @@ impl LinkedScreen {
         let worst = sides[worst_run(summaries.iter().copied(), options.metrics.first())];
         let before = earlier.filter(|_| results.are_compared(&options));
         let before = before.map(|(document, seed)| (document, *seed));
-        let mut finder = Finder::default();
-        if let Some(((document, _), run)) = before.zip(earlier_run.as_ref()) {
-            finder.add(document, run);
-        }
-        let finding = finder.find_since(worst.document, worst.run, before, &options)?;
+        let (finding, finder) = find(worst, (before, earlier_run.as_ref()), &options)?;
         let profiles: Vec<_> =
             sides.iter().map(|side| finder.profile(side.document, side.seed)).collect();
         results.progress = Progress::Explained;
@@ -202,6 +194,30 @@ impl LinkedScreen {
             weak_points,
         })
     }
+}
+
+/// `None` if the earlier design is invalid, as a step's other settings may be without its main change, or if an own design's results are the same.
+fn run_to_compare(
+    (document, seed): &(Document, u32),
+    lesson: &Lesson<'_>,
+    main: &Run,
+) -> Option<Run> {
+    let run = runner::run(document, *seed).ok()?;
+    (!lesson.shows_scorecard() || !has_same_results(&run.summary, &main.summary)).then_some(run)
+}
+
+/// The finding of one side, and the finder with the runs that it has measured.
+fn find(
+    side: Side<'_>,
+    (before, earlier_run): (Option<(&Document, u32)>, Option<&Run>),
+    options: &FindingOptions,
+) -> Result<(Finding, Finder), Issues> {
+    let mut finder = Finder::default();
+    if let Some(((document, _), run)) = before.zip(earlier_run) {
+        finder.add(document, run);
+    }
+    let finding = finder.find_since(side.document, side.run, before, options)?;
+    Ok((finding, finder))
 }
 
 fn finding_options(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> FindingOptions {

@@ -3,7 +3,7 @@
 use netsplit_base::params::{Issue, Issues};
 use netsplit_formats::block::{Resolved, variant_document};
 use netsplit_labs::link::Link;
-use netsplit_labs::view::{View, ViewStep};
+use netsplit_labs::view::{EmbedPart, View, ViewStep};
 use netsplit_scenario::censoring::value_text;
 use netsplit_scenario::scenario::question::question;
 use netsplit_session::screen::Screen;
@@ -11,21 +11,19 @@ use netsplit_session::screen::lesson::Venue;
 use netsplit_session::screen::results::RaceKind;
 use netsplit_session::session::step_document;
 
-use crate::embed_height::{FIGURE_SIZE, extra_height};
+use crate::embed_height::EmbedLayout;
 use crate::geometry::Point;
 use crate::scene::Anchor;
 use crate::stage::band::{Band, Font, Line};
 use crate::stage::compose::Composition;
 use crate::stage::panel::{self, Entrant, Panel, run_link};
-use crate::stage::{FigureRoom, Stage, Times};
+use crate::stage::{FigureRoom, Runner, Stage, Times};
 use crate::svg;
 use crate::typography::Face;
 
 /// The number of frames in a poster: six seconds of animation.
 const FRAME_COUNT: usize = 48;
 
-/// The size of a panel on a phone, and of each design's panel in a block that compares them, in pixels.
-const NARROW_SIZE: (f64, f64) = (340.0, 260.0);
 const CAPTION_HEIGHT: f64 = 28.0;
 const MARGIN: f64 = 12.0;
 
@@ -62,11 +60,26 @@ impl Poster {
         } else {
             stage.still()
         };
-        let hides_statement = block.hide.iter().any(|part| part == "sentence");
+        let hides_statement = block.hide.iter().any(|part| part == EmbedPart::Sentence.word());
+        Ok(Self::new(stage, times, link, hides_statement))
+    }
+
+    /// The poster of an embed's link for a text column, as SVG. It does not move, so it is small enough to travel in the embed's code.
+    ///
+    /// # Errors
+    /// If a design cannot be planned, or a run has no picture.
+    pub fn still(link: &Link, runner: Runner<'_>) -> Result<String, Issues> {
+        let stage = Stage::of(link, Venue::Lesson, runner)?;
+        let times = stage.still();
+        let hides_statement = View::read(&link.view).hidden.contains(&EmbedPart::Sentence);
+        Ok(Self::new(stage, times, link, hides_statement).draw_wide()?.0)
+    }
+
+    fn new(stage: Stage, times: Times, link: &Link, hides_statement: bool) -> Self {
         let statement =
             if hides_statement { String::new() } else { stage.linked.screen.statement.text() };
         let slider_count = View::read(&link.view).controls.map_or(0, |names| names.len());
-        Ok(Self { stage, times, has_captions: true, statement, slider_count })
+        Self { stage, times, has_captions: true, statement, slider_count }
     }
 
     /// What the poster shows.
@@ -99,23 +112,35 @@ impl Poster {
     /// # Errors
     /// As [`Self::files`].
     pub fn files_of_size(&self, [wide, narrow]: [(f64, f64); 2]) -> Result<[File; 2], Issue> {
-        Ok([(".svg", self.draw(wide, 1)?.0), (".narrow.svg", self.draw(narrow, 1)?.0)])
+        let draw = |size| Ok::<_, Issue>(self.draw(size, 1, &EmbedLayout::COLUMN)?.0);
+        Ok([(".svg", draw(wide)?), (".narrow.svg", draw(narrow)?)])
     }
 
-    /// The [`Self::files`], and the [`extra_height`] of the embed that replaces each.
+    /// The [`Self::files`], and the [extra height](EmbedLayout::extra_height) of the embed that replaces each.
     ///
     /// # Errors
     /// As [`Self::files`].
     pub fn files_and_heights(&self) -> Result<([File; 2], [usize; 2]), Issue> {
-        let (cell, columns) =
-            if self.stage.panels.len() == 1 { (FIGURE_SIZE, 1) } else { (NARROW_SIZE, 2) };
-        let (wide, wide_height) = self.draw(cell, columns)?;
-        let (narrow, narrow_height) = self.draw(NARROW_SIZE, 1)?;
+        let (wide, wide_height) = self.draw_wide()?;
+        let phone = &EmbedLayout::PHONE;
+        let (narrow, narrow_height) = self.draw(phone.figure_size, 1, phone)?;
         Ok(([(".svg", wide), (".narrow.svg", narrow)], [wide_height, narrow_height]))
     }
 
+    /// Each side of a race is as wide as a phone.
+    fn draw_wide(&self) -> Result<(String, usize), Issue> {
+        let (side, columns) =
+            if self.stage.is_race() { (EmbedLayout::PHONE, 2) } else { (EmbedLayout::COLUMN, 1) };
+        self.draw(side.figure_size, columns, &EmbedLayout::COLUMN)
+    }
+
     /// The SVG text, and the extra height of the embed.
-    fn draw(&self, cell: (f64, f64), columns: usize) -> Result<(String, usize), Issue> {
+    fn draw(
+        &self,
+        cell: (f64, f64),
+        columns: usize,
+        layout: &EmbedLayout,
+    ) -> Result<(String, usize), Issue> {
         let Self { stage, times, statement, .. } = self;
         let mut heading = Band::default();
         let mut captions: Vec<_> =
@@ -128,8 +153,8 @@ impl Poster {
         let figures = stage.figures(room, times, !statement.is_empty())?;
         let tallest = figures.iter().flatten().map(|scene| scene.height).fold(cell.1, f64::max);
         let height = match &self.screen().scorecard {
-            Some(scorecard) => extra_height(scorecard.tiles.len(), self.slider_count, tallest),
-            None if tallest > cell.1 => extra_height(0, 0, tallest),
+            Some(card) => layout.extra_height(card.tiles.len(), self.slider_count, tallest),
+            None if tallest > cell.1 => layout.extra_height(0, 0, tallest),
             None => 0,
         };
         let composition = Composition {

@@ -2,6 +2,7 @@
 //!
 //! Each page is Trunk's `index.html`, with the text between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
+use netsplit_engine::ENGINE;
 use netsplit_picture::svg;
 use netsplit_picture::svg::escape_html;
 use netsplit_scenario::scenario::{SourceColumn, SourceRow, SourceTable, Story};
@@ -42,7 +43,10 @@ pub(crate) fn with_navigation(page: &str, folder: &str) -> Result<String, String
 /// Adds an attribute to the root element that lists the labs without a poster, so that `boot.js` does not request their posters.
 pub(crate) fn mark_without_poster(template: &str, labs: &[Lab]) -> String {
     let ids: Vec<_> = labs.iter().map(|lab| lab.gallery_entry.id.as_str()).collect();
-    let attributes = format!("data-state=\"loading\" data-no-poster=\"{}\"", ids.join(" "));
+    let attributes = format!(
+        "data-state=\"loading\" data-engine=\"{ENGINE}\" data-no-poster=\"{}\"",
+        ids.join(" ")
+    );
     template.replacen("data-state=\"loading\"", &attributes, 1)
 }
 

@@ -3,7 +3,7 @@
 import { PARTS } from "./layout.js";
 
 /** Attributes that are not link parameters. */
-const OWN = /^(link|height|max-height|title|class|id|style|slot|hidden|tabindex|lang|(data-|aria-|_).*)$/;
+const OWN = /^(link|height|phone-height|max-height|title|class|id|style|slot|hidden|tabindex|lang|(data-|aria-|_).*)$/;
 
 /** Tells a block from fallback text such as "Open the lab". */
 const LOOKS_LIKE_BLOCK = /^\s*(\{|["']?[a-z_]+["']?\s*:)/m;
@@ -38,7 +38,7 @@ export function readElement(element, home) {
   if (hiddenParts(element)) take("hide");
   for (const [name, value] of parameters) url.searchParams.set(name, value);
   url.searchParams.set("embed", "1");
-  return { url, src, source, steps, attributes: [...parameters.keys()] };
+  return { url, src, source, steps, attributes: [...parameters.keys()], poster: element.dataset.poster };
 }
 
 /**
@@ -57,6 +57,6 @@ function hiddenParts(element) {
  */
 export function readLayout(element) {
   const pixels = (/** @type {string} */ name) => Math.max(0, parseFloat(element.getAttribute(name) ?? ""));
-  const all = { height: pixels("height"), maxHeight: pixels("max-height"), hide: hiddenParts(element) };
+  const all = { height: pixels("height"), phoneHeight: pixels("phone-height"), maxHeight: pixels("max-height"), hide: hiddenParts(element) };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value));
 }

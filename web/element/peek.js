@@ -48,13 +48,13 @@ function topLevel(text) {
 
 /**
  * @param {string} text
- * @returns {{ keys: string[], lab?: string, e?: string, src?: string, title?: string, steps?: string, layout: Layout }}
+ * @returns {{ keys: string[], lab?: string, e?: string, src?: string, title?: string, steps?: string, poster?: string, layout: Layout }}
  */
 export function peek(text) {
   const all = topLevel(text);
   const number = (/** @type {string} */ key) => Number(all[key]) || undefined;
-  const layout = { height: number("height"), maxHeight: number("max_height"), designs: number("compare"), hide: all.hide?.match(/[a-z]+/g) ?? [], view: all.view };
-  return { keys: Object.keys(all), lab: all.lab, e: all.e, src: all.src, title: all.title, steps: all.steps, layout };
+  const layout = { height: number("height"), phoneHeight: number("phone_height"), maxHeight: number("max_height"), designs: number("compare"), hide: all.hide?.match(/[a-z]+/g) ?? [], view: all.view };
+  return { keys: Object.keys(all), lab: all.lab, e: all.e, src: all.src, title: all.title, steps: all.steps, poster: all.poster, layout };
 }
 
 /** A step's text in a YAML flow map. */

@@ -8,7 +8,7 @@
 export function policyAdvice({ home, isRuntime }, page) {
   const [host, frame] = [home, new URL(page, home)].map(({ origin }) => (origin === location.origin ? "'self'" : origin));
   const excerpt = isRuntime
-    ? `script-src ${host} 'wasm-unsafe-eval'; style-src ${host} 'unsafe-inline'; connect-src ${host}; img-src ${host}; worker-src blob:`
-    : `script-src ${host}; frame-src ${frame}; img-src ${host}`;
+    ? `script-src ${host} 'wasm-unsafe-eval'; style-src ${host} 'unsafe-inline'; connect-src ${host}; img-src ${host} data:; worker-src blob:`
+    : `script-src ${host}; frame-src ${frame}; img-src ${host} data:`;
   return { message: "If this page has a Content Security Policy, it must allow all of these:", excerpt };
 }

@@ -1,14 +1,18 @@
 // Finds the title and the poster of an element without the engine. A poster is used only if it shows the element's own run.
 
+import { inlinePoster } from "../../static/inline-poster.js";
 import { readFile } from "./downloads.js";
-import { peek, stepTexts } from "./peek.js";
+import { peek, significantLines, stepTexts } from "./peek.js";
 import { hash, posterName } from "./poster-name.js";
 
 /** @import { Layout, Setup } from "./protocol" */
 /** @typedef {ReturnType<typeof import("./attributes.js").readElement>} Content */
 
 /** The keys and attributes that change neither the run nor its picture. */
-const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title", "heading", "caption", "height", "max_height", "hide", "expect"];
+const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title", "heading", "caption", "height", "phone_height", "max_height", "hide", "expect"];
+
+/** The lines of a block that its own poster does not show. */
+const UNDRAWN = /^(poster|title|height|phone_height|max_height|expect):/;
 
 /** @type {Record<string, Promise<unknown>>} */
 const lists = {};
@@ -65,11 +69,27 @@ export function authorsPicture(element) {
 }
 
 /**
+ * The poster that Share has written into a block or an element.
+ * @param {Content} content
+ * @param {string | undefined} text The block.
+ * @param {Setup} setup
+ */
+async function ownPoster({ url, steps, attributes, poster }, text, { engine }) {
+  const packed = text === undefined ? poster : peek(text).poster;
+  if (!packed || steps || attributes.some((name) => name !== "theme" && name !== "heading")) return undefined;
+  const drawn = (/** @type {string} */ block) => significantLines(block).filter((line) => !UNDRAWN.test(line)).join("\n");
+  const shown = (/** @type {URL} */ { searchParams, hash: fragment }) => [...searchParams].filter(([name]) => !/^(embed|theme|heading)$/.test(name)) + fragment;
+  const src = await inlinePoster(packed, engine, (subject) => (text === undefined ? shown(new URL(subject, url)) === shown(url) : drawn(subject) === drawn(text)));
+  return src ? Object.assign(document.createElement("img"), { src }) : undefined;
+}
+
+/**
  * @param {Content} content
  * @param {Setup} setup
  * @returns {Promise<{ title?: string, layout: Layout, steps: string[], poster?: HTMLElement, statement?: string }>} A rendered poster has its own statement.
  */
-export async function preview({ url, src, source, steps }, setup) {
+export async function preview(content, setup) {
+  const { url, src, source, steps } = content;
   const { engine, home, labs } = setup;
   const file = src === undefined ? { text: source, url: undefined } : await readFile(src);
   // While the page is being parsed, an empty element may still get its block.
@@ -81,7 +101,7 @@ export async function preview({ url, src, source, steps }, setup) {
   const hasStory = block.steps === "true" || (steps && !block.keys.includes("steps"));
   const story = hasStory && labHash && canFetch(setup) ? (await readFile(`${home}labs/${block.lab}.json`)).text : (scenario ?? file.text);
   const texts = hasStory ? stepTexts(story ?? "", ["story", "tries"]) : stepTexts(file.text ?? "", ["steps"]);
-  const found = { title: block.title ?? labTitle ?? peek(scenario ?? "").title, layout: block.layout, steps: texts };
+  const found = { title: block.title ?? labTitle ?? peek(scenario ?? "").title, layout: block.layout, steps: texts, poster: await ownPoster(content, file.text, setup) };
   const isCurrentEngine = [url.searchParams.get("e"), block.e].every((version) => (version ?? engine) === engine);
   const boundaries = url.searchParams.has("end") ? ["v", "end"] : [];
   const isNeutral = (/** @type {string} */ name) => [...NEUTRAL, ...boundaries].includes(name) || (name === "e" && isCurrentEngine);
@@ -93,7 +113,7 @@ export async function preview({ url, src, source, steps }, setup) {
       return { ...found, layout: { ...block.layout, extraHeights }, poster: picture(`${home}posters/${name}`) };
     }
   }
-  if (!labHash || !block.keys.every(isNeutral)) return found;
+  if (found.poster || !labHash || !block.keys.every(isNeutral)) return found;
   const hasCaption = block.keys.includes("caption") || url.searchParams.has("caption");
   return { ...found, poster: picture(`${home}posters/${block.lab}`), statement: hasCaption ? undefined : await openingStatement(block.lab ?? "", setup) };
 }

@@ -16,6 +16,7 @@ export interface Setup {
 /** The settings that decide the height. */
 export interface Layout {
   height?: number;
+  phoneHeight?: number;
   maxHeight?: number;
   hide?: string[];
   /** The number of designs in a race. */
@@ -58,6 +59,7 @@ export interface Block {
   link?: string;
   title?: string;
   height?: number | null;
+  phoneHeight?: number | null;
   maxHeight?: number | null;
   hide?: string[];
   /** The designs of a race: the name, the settings, the controls that they override, an own seed, and the block's and an own scenario. */

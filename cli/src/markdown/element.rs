@@ -8,8 +8,8 @@ const CLOSE_TAG: &str = "</netsplit-lab>";
 /// Attributes that do not override the block's simulation settings.
 #[rustfmt::skip]
 const NEUTRAL_ATTRIBUTES: &[&str] = &[
-    "source", "src", "id", "class", "className", "style", "title", "height", "max-height", "hide", "theme", "autoplay", "controls", "tiles", "view",
-    "chart", "figure", "t", "from", "to",
+    "source", "src", "id", "class", "className", "style", "title", "height", "phone-height", "max-height", "hide", "theme", "autoplay", "controls",
+    "tiles", "view", "chart", "figure", "t", "from", "to",
 ];
 
 /// Reads the elements that contain or refer to a block, and replaces them with spaces in `rest`.

@@ -78,7 +78,7 @@ async function postersComeFirst(world, options) {
       await lab(page, index).locator(".cover").waitFor({ state: "hidden" });
       assert.equal(await heightOf(lab(page, index)), heights[index], `block ${index} keeps its height`);
     }
-    assert.ok(heights[0] <= 640);
+    assert.ok(heights[0] <= 710);
     assert.equal(await inside(lab(page, 1)).locator(".in-part").count(), 0, "the design is whole");
   })(world);
 }

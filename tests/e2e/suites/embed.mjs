@@ -215,16 +215,16 @@ export const tests = {
     assert.match(await frame.getAttribute("src"), new RegExp(`${CONTROL.name}=${CONTROL.high}.*embed=1`));
   },
 
-  "an element without a height is 560 pixels high, and the frame asks for that": async (world) => {
+  "an element without a height is 630 pixels high, and the frame asks for that": async (world) => {
     const page = await posted(world, { link: `?lab=${LAB}&view=charts` });
     await frameOf(page).waitFor();
-    assert.equal(await height(page), 560);
+    assert.equal(await height(page), 630);
     await page.locator("netsplit-lab").evaluate((element) => element.setAttribute("height", "650"));
     await page.waitForFunction(() => document.querySelector("netsplit-lab").clientHeight === 650);
     const requested = page.evaluate(() => new Promise((resolve) => addEventListener("message", ({ data }) => data.height && resolve(data))));
     await page.locator("netsplit-lab").evaluate((element) => element.removeAttribute("height"));
-    assert.deepEqual(await requested, { netsplit: "resize", height: 560 });
-    assert.equal(await height(page), 560);
+    assert.deepEqual(await requested, { netsplit: "resize", height: 630 });
+    assert.equal(await height(page), 630);
   },
 
   "an element is a link with a picture where scripts do not run": async (world) => {

@@ -85,7 +85,7 @@ export const tests = {
     const page = await world.open("?lab=start&attempts=2&seed=7");
     assert.match(await shareAs(page, "block"), /^```netsplit\nlab: start\ne: \d+\nset: \{ attempts: 2 \}\nseed: 7\n/);
     const text = await shareAs(page, "element");
-    assert.ok(text.length < 800 && !text.includes("<img"), text);
+    assert.ok(text.replace(/ data-poster="[\w-]+"/, "").length < 800 && !text.includes("<img"), text);
     for (const name of ["link", "href"]) assert.match(text, new RegExp(` ${name}="[^"]*attempts=2`));
     await share(page, "Link");
     for (const name of ["Link", "Embed", "Picture", "File"]) {

@@ -39,7 +39,7 @@ const PAGES = {
 async function written(world) {
   const page = await world.open("?lab=start&attempts=2");
   const element = await shareAs(page, "element");
-  assert.ok(element.length < 800, `the snippet has ${element.length} characters`);
+  assert.ok(element.replace(/ data-poster="[\w-]+"/, "").length < 800 && element.length < 12_000, element);
   const post = `Before.\n\n${await shareAs(page, "iframe")}\n\n${element}\n\nAfter.\n`;
   await page.goto("about:blank");
   return post;

@@ -1,6 +1,6 @@
 // The entry point of embed-frame.js, which runs in the element's frame and in a downloaded file.
 
-import { raceRows, reservedHeight } from "../layout.js";
+import { isPhone, raceRows, reservedHeight } from "../layout.js";
 import { compile, home, isRuntime } from "./binaries.js";
 import { pinnedEngine, readBlock } from "./block.js";
 import { openEmbed } from "./engine.js";
@@ -32,6 +32,7 @@ function applyLayout(layout) {
   const designs = layout.designs || 1;
   root.style.setProperty("--race-columns", String(Math.ceil(designs / raceRows(designs, innerWidth))));
   root.toggleAttribute("data-capped", Boolean(layout.maxHeight));
+  root.toggleAttribute("data-fitted", Boolean(layout.phoneHeight) && isPhone(innerWidth));
   root.dataset.hide = layout.hide?.join(" ") ?? "";
 }
 
@@ -82,7 +83,7 @@ class Frame {
       send("parsed", { title: block.title, errors: block.errors });
       if (block.errors) return;
       const view = combine(block, config);
-      const own = { height: config.height ?? block.height ?? undefined, maxHeight: block.maxHeight ?? undefined, hide: block.hide ?? view.parameters.get("hide")?.split(",") };
+      const own = { height: config.height ?? block.height ?? undefined, phoneHeight: block.phoneHeight ?? undefined, maxHeight: block.maxHeight ?? undefined, hide: block.hide ?? view.parameters.get("hide")?.split(",") };
       const designs = view.parameters.has("baseline") ? 2 : block.designs?.length;
       const layout = { ...own, designs, view: view.parameters.get("view") ?? undefined, ...config.layout };
       self.onresize = () => applyLayout(layout);

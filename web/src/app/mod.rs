@@ -129,6 +129,7 @@ fn Page(props: &SessionProps) -> Html {
     let slots = Slots {
         heading: heading(&state, &glossary),
         editor: is_editing.then(|| workspace::draw(&state)),
+        footer: workspace::way_in::invitation(&state),
         has_controls: !(is_exploring && is_narrow),
     };
     let class = classes!(

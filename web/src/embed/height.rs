@@ -5,9 +5,6 @@ use wasm_bindgen::JsValue;
 
 use crate::browser::window;
 
-/// The height in pixels that an embed requests unless its content is taller. `embed.js` uses the same initial height.
-pub(crate) const DEFAULT_HEIGHT: f64 = 560.0;
-
 /// Posts the preferred height to the parent page, in Netsplit's and Embedly's formats.
 pub(crate) fn post_height(height: f64) {
     let Ok(Some(parent)) = window().parent() else {

@@ -4,6 +4,7 @@ mod element;
 mod height;
 
 use netsplit_labs::view::EmbedPart;
+use netsplit_picture::embed_height::EmbedLayout;
 use netsplit_session::session::simple_view::question;
 use yew::prelude::*;
 
@@ -13,7 +14,6 @@ use crate::store::{Action, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 pub(crate) use element::step_replaces_settings;
-pub(crate) use height::DEFAULT_HEIGHT;
 
 /// Renders the header, followed by the current lesson step or the lab's question.
 pub(crate) fn header_and_step(state: &StateHandle) -> Html {
@@ -79,7 +79,7 @@ pub(crate) fn use_embed(state: &StateHandle, height: f64) {
             height::post_height(if host::is_present() {
                 height
             } else {
-                height.max(DEFAULT_HEIGHT)
+                height.max(EmbedLayout::COLUMN.usual_height as f64)
             });
         }
     });

@@ -7,7 +7,8 @@ use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 use super::embed_choices::{EmbedChoices, Form};
-use super::embed_code::{CodeFormat, frame_height};
+use super::embed_code::{CodeFormat, preview_heights};
+use super::poster::{Poster, lab_with_poster, use_poster};
 use super::preview::Preview;
 use crate::browser::address::{self, LONG, TOO_LONG};
 use crate::store::{Action, Dispatch, State};
@@ -49,8 +50,14 @@ pub(super) fn Code(props: &CodeProps) -> Html {
         state.linked_view()
     };
     let url = address::absolute(&view.address());
-    let text = use_memo((url.clone(), format, table.cloned()), |_| format.write(&view, state));
-    let height = use_memo(url.clone(), |_| props.is_embed.then(|| frame_height(&view, state)));
+    let has_poster = props.choices.has_poster() && lab_with_poster(&view, state).is_none();
+    let poster = use_poster(Some(&view).filter(|_| props.is_embed && has_poster));
+    let text = use_memo((url.clone(), format, table.cloned(), poster.clone()), |_| {
+        format.write(&view, state, &poster)
+    });
+    let heights = use_memo((url.clone(), format), |_| {
+        props.is_embed.then(|| preview_heights(format, &view, state))
+    });
     let dropdown =
         |label, chosen: &str, options: &[(&str, &str)], choice: UseStateSetter<String>| {
             let options =
@@ -80,12 +87,17 @@ pub(super) fn Code(props: &CodeProps) -> Html {
                 { dropdown("Format", format.label(), &format_names, chosen_format.setter()) }
                 if props.is_embed { { dropdown("Theme", &theme, &THEMES, theme.setter()) } }
             </div>
-            { code_box(format, &text) }
+            if poster == Poster::Pending {
+                <p class="share-code" role="status">{ "Drawing the poster\u{2026}" }</p>
+            } else {
+                { code_box(format, &text) }
+            }
+            if let Poster::Failed(reason) = &poster { <p class="caution">{ format!("This embed has no poster: {reason}") }</p> }
             if format != CodeFormat::Block { { length_warning(url.len()) } }
             { description(format) }
             // The key resets "Copied" when the text changes.
-            <div><Copy key={(*text).clone()} class="primary" label="Copy" name={format!("Copy {}", format.label())} text={copy_callback(&text)} /></div>
-            if let Some(height) = *height { <Preview {url} {height} /> }
+            <fieldset class="share-copy" disabled={poster == Poster::Pending}><Copy key={(*text).clone()} class="primary" label="Copy" name={format!("Copy {}", format.label())} text={copy_callback(&text)} /></fieldset>
+            if let Some(heights) = *heights { <Preview {url} {heights} /> }
         </>
     }
 }

@@ -70,7 +70,7 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
     };
     html! {
         <Modal title="Share this screen" on_close={props.dispatch.callback(|()| Action::ShowDialog(None))}>
-            <div class="share">
+            <div class={classes!("share", (*open_tab == ShareTab::Embed).then_some("is-embed"))}>
                 <div class="share-tabs" role="group" aria-label="Share as">{ for TABS.map(tab_button) }</div>
                 if state.is_stale() {
                     <p class="caution" role="alert">{ stale_warning(state) }</p>

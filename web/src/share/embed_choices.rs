@@ -6,6 +6,7 @@ use netsplit_labs::link::LONGEST_STATEMENT;
 use netsplit_labs::view::{EmbedPart, View};
 use yew::prelude::*;
 
+use super::poster::lab_with_poster;
 use crate::store::State;
 use crate::ui::input_value;
 
@@ -17,6 +18,7 @@ enum Item {
     /// The metric with this id.
     Number(String),
     Part(EmbedPart),
+    Poster,
 }
 
 /// The author's choices. They outlast the dialog, until another scenario opens.
@@ -39,6 +41,10 @@ impl EmbedChoices {
             caption: Some(self.caption.trim().to_owned()).filter(|text| !text.is_empty()),
             ..view
         }
+    }
+
+    pub(super) fn has_poster(&self) -> bool {
+        !self.omitted.contains(&Item::Poster)
     }
 
     /// The names that are kept, unless all are.
@@ -74,6 +80,9 @@ pub(super) fn Form(FormProps { state, choices }: &FormProps) -> Html {
         html! { if !items.is_empty() { <fieldset class="share-keep"><legend>{ legend }</legend>{ for items.into_iter().map(checkbox) }</fieldset> } }
     };
     let sliders = state.shown_controls().into_iter().map(|it| (Item::Slider(it.name), it.label));
+    let parts = EmbedPart::ALL.into_iter().map(|part| (Item::Part(part), label(part).to_owned()));
+    let needs_poster = lab_with_poster(&choices.view(state), state).is_none();
+    let poster = needs_poster.then(|| (Item::Poster, "Poster, while it loads".to_owned()));
     let current = choices.clone();
     let oninput = move |event: InputEvent| {
         current.set(EmbedChoices { caption: input_value(&event), ..(*current).clone() });
@@ -86,7 +95,7 @@ pub(super) fn Form(FormProps { state, choices }: &FormProps) -> Html {
             </label>
             { group("Sliders", sliders.collect()) }
             { group("Numbers", numbers(state)) }
-            { group("Parts", EmbedPart::ALL.map(|part| (Item::Part(part), label(part).to_owned())).into()) }
+            { group("Parts", parts.chain(poster).collect()) }
         </>
     }
 }

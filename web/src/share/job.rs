@@ -68,6 +68,27 @@ pub(super) fn Job(props: &JobProps) -> Html {
     html! { <p class="share-status" role="status">{ &*status }</p> }
 }
 
+/// Draws the screen of a link, or without options its poster.
+pub(super) async fn draw(
+    client: &ToolsClient,
+    link: &str,
+    options: Option<PictureOptions>,
+    on_run: Option<Function>,
+) -> Result<Film, String> {
+    let (query, fragment) = Link::parts(link);
+    let source =
+        fetch_source(query.to_owned(), fragment.to_owned()).await.map_err(|error| error.message)?;
+    let request = serde_json::to_string(&PictureRequest { source, options }).unwrap_or_default();
+    let message = Object::new();
+    set(&message, "method", &"drawPicture".into());
+    set(&message, "request", &request.into());
+    let response = client.request(&message, on_run).await;
+    // Free the worker's memory.
+    client.cancel();
+    let json = response.map_err(|why| why.as_string().unwrap_or_default())?;
+    serde_json::from_str(&json.as_string().unwrap_or_default()).map_err(|error| error.to_string())
+}
+
 impl Export {
     /// Returns the message for the user.
     async fn save(&self) -> Result<String, String> {
@@ -95,28 +116,13 @@ impl Export {
     }
 
     async fn draw(&self) -> Result<Film, String> {
-        let (query, fragment) = Link::parts(&self.props.link);
-        let source = fetch_source(query.to_owned(), fragment.to_owned())
-            .await
-            .map_err(|error| error.message)?;
-        let request = PictureRequest { source, options: self.props.options.clone() };
-        let message = Object::new();
-        set(&message, "method", &"drawPicture".into());
-        set(&message, "request", &serde_json::to_string(&request).unwrap_or_default().into());
         let (status, mut count) = (self.status.clone(), 0);
         let on_run = Closure::<dyn FnMut()>::new(move || {
             count += 1;
             status.set(format!("Drawing run {count}\u{2026}"));
         });
-        let response = self
-            .client
-            .request(&message, Some(on_run.as_ref().unchecked_ref::<Function>().clone()))
-            .await;
-        // Free the worker's memory.
-        self.client.cancel();
-        let json = response.map_err(|why| why.as_string().unwrap_or_default())?;
-        serde_json::from_str(&json.as_string().unwrap_or_default())
-            .map_err(|error| error.to_string())
+        let on_run = on_run.as_ref().unchecked_ref::<Function>().clone();
+        draw(&self.client, &self.props.link, Some(self.props.options.clone()), Some(on_run)).await
     }
 
     /// `None` if rendering fails or the export is cancelled.

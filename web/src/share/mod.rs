@@ -15,5 +15,6 @@ pub(crate) mod images;
 pub(crate) mod incomplete_link;
 mod job;
 pub(crate) mod link_consent;
+mod poster;
 mod preview;
 pub(crate) mod prompt;

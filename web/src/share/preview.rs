@@ -3,17 +3,14 @@
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-/// The frame starts a simulator, so it loads only once the author has paused for this many milliseconds.
-const PAUSE_MS: u32 = 600;
-
-/// The least height of an embed on a phone, as in `web/element/layout.js`.
-const PHONE_HEIGHT: usize = 640;
+/// The frame and the poster each start a simulator, so they wait until the author has paused for this many milliseconds.
+pub(super) const PAUSE_MS: u32 = 600;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct PreviewProps {
     pub url: String,
-    /// In pixels.
-    pub height: usize,
+    /// In a text column and on a phone, in pixels.
+    pub heights: [usize; 2],
 }
 
 #[component]
@@ -30,7 +27,7 @@ pub(super) fn Preview(props: &PreviewProps) -> Html {
         let setter = is_phone.setter();
         html! { <button type="button" aria-pressed={(*is_phone == value).to_string()} onclick={move |_| setter.set(value)}>{ label }</button> }
     };
-    let height = if *is_phone { props.height.max(PHONE_HEIGHT) } else { props.height };
+    let height = props.heights[usize::from(*is_phone)];
     // A new frame adds no entry to the browser's history, as a new address would.
     let frame = loaded.iter().map(|url: &String| html! { <iframe key={url.clone()} src={url.clone()} title="Preview of the embed" /> });
     html! {

@@ -30,7 +30,6 @@ use crate::store::{State, StateHandle};
 use crate::studies::StudyCard;
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
-use crate::workspace::way_in;
 
 /// The parts of the stage that the page or the embed supplies.
 pub(crate) struct Slots {
@@ -38,6 +37,8 @@ pub(crate) struct Slots {
     pub heading: Html,
     /// The workspace, which takes the place of the figure.
     pub editor: Option<Html>,
+    /// The home page's invitation.
+    pub footer: Html,
     /// False while Explore's sheet holds the controls.
     pub has_controls: bool,
 }
@@ -51,7 +52,7 @@ pub(crate) fn draw(
 ) -> Html {
     let statement = statement::draw(state, glossary);
     html! {
-        <main class={classes!("simple", state.shows_own_design().then_some("is-own"), (state.place().shows_scorecard() && !state.race.is_active()).then_some("has-tiles"))} aria-busy={state.is_pending().then_some("true")}>
+        <main class={classes!("simple", state.shows_own_design().then_some("is-own"), (state.place().shows_scorecard() && !state.race.is_active()).then_some("has-tiles"), state.screen.plot.is_some().then_some("has-chart"))} aria-busy={state.is_pending().then_some("true")}>
             { slots.heading }
             { race::buttons::toolbar(state) }
             <div class="c-card">
@@ -73,7 +74,7 @@ pub(crate) fn draw(
                     { controls::draw(state) }
                 }
             </div>
-            { way_in::invitation(state) }
+            { slots.footer }
         </main>
     }
 }

@@ -2,6 +2,7 @@
 
 use js_sys::Function;
 use netsplit_base::params::Issues;
+use netsplit_picture::poster::Poster;
 use netsplit_picture::stage::drag::Drag;
 use netsplit_picture::stage::panel::run_link;
 use netsplit_picture::stage::picture::Framing;
@@ -40,6 +41,9 @@ fn draw(
     let link = source_link(source)?;
     // A link that does not open falls back to the first lab.
     Issues(link.problems.clone()).or(())?;
+    let Some(options) = options else {
+        return Ok(Film { frames: vec![Poster::still(&link, runner)?], ..Film::default() });
+    };
     let stage = Stage::of(&link, Venue::Lesson, runner)?;
     let framing = Framing {
         controls: &options.controls,
@@ -100,7 +104,7 @@ mod tests {
             is_dark: false,
             motion: Motion::Drag(Box::new(slider)),
         };
-        let film = draw(&PictureRequest { source, options }, &run_link).unwrap();
+        let film = draw(&PictureRequest { source, options: Some(options) }, &run_link).unwrap();
         for (attempts, frame) in (1..).zip(&film.frames) {
             let run = run_link(&Link::open(&query(attempts), "")).unwrap();
             let metric = run.summary.metric("amplification").unwrap();

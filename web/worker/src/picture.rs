@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 pub struct PictureRequest {
     /// The link of the screen.
     pub source: Source,
-    /// The user's choices.
-    pub options: PictureOptions,
+    /// The user's choices; `None` for the poster of an embed.
+    pub options: Option<PictureOptions>,
 }
 
 /// The choices that a link does not hold.

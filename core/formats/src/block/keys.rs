@@ -63,6 +63,10 @@ declare! {
         caption: Option<String> = None;
         /// The minimum height in pixels.
         height: Option<u32> = None, in 1.0..=10_000.0;
+        /// The height on a phone in pixels, into which the figure is fitted.
+        phone_height: Option<u32> = None, in 1.0..=10_000.0;
+        /// The packed picture that the element shows until the engine runs.
+        poster: Option<String> = None;
         /// The maximum height in pixels.
         max_height: Option<u32> = None, in 200.0..=10_000.0;
         /// The parts to leave out.

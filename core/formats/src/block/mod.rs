@@ -65,6 +65,8 @@ pub struct Resolved {
     pub title: String,
     /// The requested height of the embedded simulation, in pixels.
     pub height: Option<u32>,
+    /// Its height on a phone, in pixels.
+    pub phone_height: Option<u32>,
     /// The height that the embedded simulation must not exceed, in pixels.
     pub max_height: Option<u32>,
     /// The parts that the embedded simulation leaves out: `title`, `timeline`, `verdict` or `sentence`.

@@ -93,6 +93,7 @@ pub(super) fn resolve(
         link: build_link(keys, &original, displayed_document, !steps.is_empty())?,
         title: keys.title.as_ref().unwrap_or(&scenario.title).clone(),
         height: keys.height,
+        phone_height: keys.phone_height,
         max_height: keys.max_height,
         hide: keys.hide.clone(),
         variants,

@@ -56,6 +56,7 @@ fn resolve(
         "link": block_address(&block, &resolved.link),
         "title": resolved.title,
         "height": resolved.height,
+        "phoneHeight": resolved.phone_height,
         "maxHeight": resolved.max_height,
         "hide": resolved.hide,
         "designs": resolved.variants.iter().map(variant_json).collect::<Value>(),
