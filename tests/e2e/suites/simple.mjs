@@ -85,7 +85,7 @@ export const tests = {
     const page = await world.open("?lab=start");
     await page.locator("[data-go=next]").click();
     await shows(sentence(page), /^Your turn: drag Attempts to 2\.$/);
-    assert.equal((await page.locator(".step-text").innerText()).trim(), "App 2 is still down, so why does no request fail?");
+    assert.equal((await page.locator(".step-text").innerText()).trim(), "Raise Attempts to 2.\nApp 2 is still down, so why does no request fail?");
     await settled(page);
     assert.equal(await typed(page, "attempts").inputValue(), "1");
     const before = await boxes(page);

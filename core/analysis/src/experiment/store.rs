@@ -490,8 +490,9 @@ impl RunStore {
         if detail == Detail::Harms {
             let (summary, harms) = (without_series(evaluate_trial(&facts)), HarmList::of(&facts));
             stored.rerun = Some(Arc::new(Rerun { summary, harms }));
-        } else if !needs_summary {
-            stored.answers = Some(Arc::new(Design::evaluate_facts(&facts, None)));
+        }
+        if !needs_summary {
+            stored.answers.get_or_insert_with(|| Arc::new(Design::evaluate_facts(&facts, None)));
         } else if stored.summary.is_none() {
             let summary = stored.summary.insert(evaluate(&facts));
             stored.answers = Some(Arc::new(RunResults::of(summary, recording)));

@@ -227,6 +227,6 @@ mod tests {
         assert_eq!(headline(0), None);
         assert_eq!(headline(1).unwrap(), "Availability above 5%");
         assert_eq!(headline(2).unwrap(), "Availability and p99 latency checks fail");
-        assert_eq!(headline(3).unwrap(), "Availability above 5%, and 2 more");
+        assert_eq!(headline(3).unwrap(), "Availability above 5%, and 2 more failures");
     }
 }

@@ -71,7 +71,7 @@ fn problem(state: &State) -> Option<&'static str> {
         return Some("the chart is flat while data goes wrong");
     }
     let step = state.settings.current_step()?;
-    if step.says.ends_with('?') && heading(state).is_none_or(|(text, _)| text.contains(". ")) {
+    if step.says.ends_with('?') && heading(state).is_none_or(|(_, text)| text.contains(". ")) {
         return Some("the heading is not the question");
     }
     let is_subject = |id: &str| step.shows.contains(&StepTarget::Verdict(id.to_owned()));
