@@ -18,7 +18,7 @@ env:
   CARGO_INCREMENTAL: 0
   CARGO_TERM_COLOR: always
   # Clippy denies warnings, and a new release has new lints. Raise this in a commit that fixes them, also in deploy.yml and release.yml.
-  RUST: "1.95.0"
+  RUST: "1.100.1"
   NETSPLIT_SITE_URL: ${{ vars.NETSPLIT_SITE_URL }}
 
 jobs:
@@ -32,7 +32,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: rustup toolchain install "$RUST" --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
       - run: rustup default "$RUST"
       - uses: actions/cache@v6
@@ -70,7 +70,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: rustup toolchain install "$RUST" --profile minimal --target wasm32-unknown-unknown
       - run: rustup default "$RUST"
       - run: cargo xtask test ${{ matrix.stage }}
@@ -79,17 +79,6 @@ jobs:
         uses: actions/upload-pages-artifact@v5
         with:
           path: dist
-
-  rust-version:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v7
-      - name: Check the workspace with the oldest supported Rust
-        run: |
-          version="$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)"
-          rustup toolchain install "${version:?}" --profile minimal
-          cargo "+$version" check --workspace --all-targets --locked
 
   # A new advisory does not block deployment.
   audit:
@@ -113,7 +102,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
       - run: rustup default stable
       - run: cargo test

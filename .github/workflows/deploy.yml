@@ -11,7 +11,7 @@ env:
   CARGO_INCREMENTAL: 0
   CARGO_TERM_COLOR: always
   # The version that ci.yml tests.
-  RUST: "1.95.0"
+  RUST: "1.100.1"
   NETSPLIT_SITE_URL: ${{ vars.NETSPLIT_SITE_URL }}
 
 jobs:
@@ -25,7 +25,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: rustup toolchain install "$RUST" --profile minimal --target wasm32-unknown-unknown
       - run: rustup default "$RUST"
       - run: cargo xtask build

@@ -51,7 +51,7 @@ fn span(trace: u64, depth: u64) -> Value {
     json!({
         "traceId": format!("{noise:016x}{:016x}", trace + 1),
         "spanId": id(depth),
-        "parentSpanId": depth.checked_sub(1).map(id).unwrap_or_default(),
+        "parentSpanId": depth.checked_sub(1).map_or_default(id),
         "name": format!("GET {route}"),
         "kind": 2 + depth % 2,
         "startTimeUnixNano": (start + depth * step).to_string(),

@@ -32,8 +32,8 @@ fn load_or_simulate(
         return Ok(snapshots);
     }
     let snapshots = run_step("Simulating the labs", presets, |_, lab| Snapshot::simulate(lab))?;
-    let bytes = postcard::to_extend(&snapshots, build_id.as_bytes().to_vec());
-    crate::write_file(file, bytes.map_err(|cause| cause.to_string())?)?;
+    let bytes = postcard::to_vec(&snapshots).map_err(|cause| cause.to_string())?;
+    crate::write_file(file, [build_id.as_bytes(), &bytes].concat())?;
     Ok(snapshots)
 }
 
@@ -55,7 +55,7 @@ mod tests {
         let fresh_pictures = pictures("one", &[lab]);
         assert_eq!(fresh_pictures.len(), 1);
         assert_eq!(pictures("one", &[]), fresh_pictures);
-        assert!(pictures("two", &[]).is_empty());
+        assert_eq!(pictures("two", &[]).len(), 0);
         fs::remove_file(file).unwrap();
     }
 }

@@ -48,7 +48,7 @@ fn check_input(text: &str) {
         Ok(reading) => reading,
         Err(refusal) => return check_refusal(&refusal),
     };
-    assert!(!reading.summary.is_empty());
+    assert_ne!(reading.summary, "");
     let points = &reading.measured.points;
     assert!(points.iter().all(|point| (0.0..=1.0).contains(&point.0)), "{points:?}");
     let is_monotonic =

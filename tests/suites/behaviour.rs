@@ -106,7 +106,7 @@ fn find_mismatch(case: &Value) -> Option<String> {
 #[test]
 fn every_case_has_its_derived_result() {
     let cases = cases();
-    assert!(!cases.is_empty());
+    assert_ne!(cases, [] as [serde_json::Value; 0]);
     let describe_failure =
         |case: &Value| Some(format!("{}: {}", case["name"], find_mismatch(case)?));
     let failures: Vec<_> = cases.par_iter().filter_map(describe_failure).collect();

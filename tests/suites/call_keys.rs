@@ -1,7 +1,5 @@
 //! No call setting is silently dropped: an export writes or reports it, and an import replaces it or lists it as kept.
 
-#![expect(clippy::unwrap_used, reason = "a helper fails its test")]
-
 use netsplit_base::params::{Field, Kind, Param};
 use netsplit_interop::config_export::{Format, export_selected};
 use netsplit_interop::config_import::{ImportOptions, detect, import_with};

@@ -77,7 +77,7 @@ fn drawing_problems(shown: &Figure) -> Vec<String> {
         problems.push("no description".to_owned());
     }
     // The page's worker sends figures in a format that does not allow skipped fields.
-    let encoded_figure = postcard::to_allocvec(shown).expect("a figure is plain data");
+    let encoded_figure = postcard::to_vec(shown).expect("a figure is plain data");
     if postcard::from_bytes::<Figure>(&encoded_figure).is_err() {
         problems.push("the page cannot decode it".to_owned());
     }

@@ -1,7 +1,5 @@
 //! A picture holds only what it shows: no key of a labelled part, no price and no disabled fault.
 
-#![expect(clippy::unwrap_used, reason = "a helper fails its test")]
-
 use netsplit_formats::block::Block;
 use netsplit_labs::link::Link;
 use netsplit_labs::presets;

@@ -159,6 +159,6 @@ fn assert_same_steady_state(cases: impl ParallelIterator<Item = ScenarioPair>) {
         cases.filter(|case| name_filter.as_ref().is_none_or(|part| case.name.contains(part)));
     let results: Vec<_> = selected_cases.map(case_fails).collect();
     println!("{} cases", results.len());
-    assert!(!results.is_empty());
+    assert_ne!(results, [] as [bool; 0]);
     assert_eq!(results.iter().filter(|fails| **fails).count(), 0);
 }

@@ -33,7 +33,7 @@ pub(crate) fn serve(port: u16, optimised: OptimisationScope) -> TaskResult {
     node.envs((optimised == OptimisationScope::Everything).then_some(("TRUNK_PROFILE", "release")));
     let watcher = node
         .spawn()
-        .map_err(|cause| format!("expected Node 20 or newer, but it does not start: {cause}"))?;
+        .map_err(|cause| format!("expected Node 26 or newer, but it does not start: {cause}"))?;
     // Trunk keeps the watcher's stdin open, so the watcher exits when Trunk does.
     trunk.stdin(watcher.stdin.map_or_else(Stdio::null, Stdio::from));
     trunk.args(stylesheets.flat_map(|sheet| ["--ignore", sheet]));

@@ -1,86 +1,24 @@
-//! Selects a toolchain that can target WebAssembly: the default toolchain if possible, otherwise Debian's.
+//! Prepares the commands that compile for WebAssembly.
 
-use crate::run::stdout_of;
+use crate::run::{command, stdout_of};
 use crate::{TaskResult, paths, setup};
 use std::env;
 use std::ffi::OsString;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
 /// The compilation target of the web page.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// A file next to the WebAssembly standard library built for Debian's Rust. It records the compiler version that built the library.
-pub(crate) const STAMP_FILE: &str = "netsplit-built-with";
-
-/// A Rust toolchain that may have the WebAssembly standard library.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Toolchain {
-    /// The toolchain that runs this program.
-    Default,
-    /// Debian's toolchain, registered with rustup as `debian`.
-    Debian,
+/// True if the toolchain has the WebAssembly standard library.
+pub(crate) fn compiles_wasm() -> bool {
+    let mut rustc = command("rustc", ["--print", "target-libdir", "--target", WASM_TARGET]);
+    stdout_of(&mut rustc).is_some_and(|folder| Path::new(&folder).is_dir())
 }
 
-impl Toolchain {
-    /// Makes a command and its child processes use this toolchain.
-    pub(crate) fn apply(self, command: &mut Command) {
-        match self {
-            Self::Default => {}
-            Self::Debian => {
-                command.env("RUSTUP_TOOLCHAIN", "debian");
-            }
-        }
-    }
-
-    /// Creates a command that uses this toolchain.
-    pub(crate) fn command(self, program: &str) -> Command {
-        let mut command = crate::run::command(program, []);
-        self.apply(&mut command);
-        command
-    }
-
-    /// Returns the expected folder of the WebAssembly standard library, whether or not it exists.
-    pub(crate) fn wasm_library_folder(self) -> Option<PathBuf> {
-        let mut rustc = self.command("rustc");
-        stdout_of(rustc.args(["--print", "target-libdir", "--target", WASM_TARGET]))
-            .map(PathBuf::from)
-    }
-
-    /// The version of the compiler.
-    pub(crate) fn version(self) -> Option<String> {
-        stdout_of(self.command("rustc").arg("--version"))
-    }
-
-    /// Returns true if this toolchain has a WebAssembly standard library that matches its compiler version.
-    pub(crate) fn compiles_wasm(self) -> bool {
-        let Some(library) = self.wasm_library_folder() else {
-            return false;
-        };
-        let stamp = fs::read_to_string(library.join(STAMP_FILE)).ok();
-        contains_std(&library) && (stamp.is_none() || stamp == self.version())
-    }
-}
-
-fn contains_std(library: &Path) -> bool {
-    let Ok(files) = fs::read_dir(library) else {
-        return false;
-    };
-    let mut names = files.flatten().map(|file| file.file_name());
-    names.any(|name| name.to_string_lossy().starts_with("libstd-"))
-}
-
-/// The toolchain that compiles for WebAssembly, if there is one.
-pub(crate) fn wasm_toolchain() -> Option<Toolchain> {
-    [Toolchain::Default, Toolchain::Debian].into_iter().find(|toolchain| toolchain.compiles_wasm())
-}
-
-/// Creates a command for building the web page, with the WebAssembly toolchain selected and the pinned tools first on `PATH`.
+/// Creates a command for building the web page, with the pinned tools first on `PATH`.
 pub(crate) fn page_command(program: &str) -> TaskResult<Command> {
-    let toolchain =
-        wasm_toolchain().ok_or("no Rust here compiles for WebAssembly: run `cargo xtask setup`")?;
-    let mut command = toolchain.command(program);
+    let mut command = command(program, []);
     command.env("PATH", path_with_tools()?);
     Ok(command)
 }
@@ -104,7 +42,7 @@ fn path_with_tools() -> TaskResult<OsString> {
 
 /// An id of the current sources, so that a browser never pairs a page with the worker of another build.
 fn build_id() -> String {
-    let mut git = crate::run::command("git", ["describe", "--always", "--dirty", "--abbrev=12"]);
+    let mut git = command("git", ["describe", "--always", "--dirty", "--abbrev=12"]);
     stdout_of(git.current_dir(paths::root())).unwrap_or_else(|| env!("CARGO_PKG_VERSION").into())
 }
 

@@ -152,7 +152,7 @@ fn select_metrics(
     runs: &[SweepRun<'_>],
     design: Option<&Design>,
 ) -> Result<Vec<Metric>, Issues> {
-    let all_metrics = || design.map(|design| design.run(1).metrics).unwrap_or_default();
+    let all_metrics = || design.map_or_default(|design| design.run(1).metrics);
     let known_metrics = runs.first().map_or_else(all_metrics, |run| run.results.metrics.clone());
     let find_metric = |id: &str| known_metrics.iter().find(|metric| metric.id == id).cloned();
     if requested_ids.is_empty() {

@@ -138,7 +138,7 @@ fn format_latency_breakdown(why: &LatencyBreakdown) -> String {
         add_row(&mut table, part.slow, part.usual, &part.says);
     }
     add_row(&mut table, why.slow.mean, why.usual.mean, "latency");
-    let slowest_waterfall = why.shown.first().map(format_waterfall).unwrap_or_default();
+    let slowest_waterfall = why.shown.first().map_or_default(format_waterfall);
     let next_slowest = why.shown.iter().skip(1).map(|waterfall| waterfall.request.to_string());
     let next_slowest: Vec<_> = next_slowest.collect();
     let [p99, slow_count, typical_count] = [

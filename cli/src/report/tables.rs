@@ -157,7 +157,7 @@ pub(super) fn process_names<'a>(summary: &'a Summary, evidence: &Evidence) -> Ve
 /// Formats the note that gives the cost of the run's faults and the assumption behind it.
 fn incident_cost_note(summary: &Summary) -> String {
     let note = summary.metric("incident_cost").and_then(|cost| cost.note.as_deref());
-    note.map(|note| format!("  {note}\n")).unwrap_or_default()
+    note.map_or_default(|note| format!("  {note}\n"))
 }
 
 #[cfg(test)]

@@ -61,7 +61,7 @@ fn first_failure(case: &Value, folder: &Path) -> Option<String> {
 fn assert_cases_pass(folder: &str) {
     let folder = crate::shared_data::path(folder);
     let text = std::fs::read_to_string(folder.join("cases.jsonl")).expect("the folder has cases");
-    assert!(!text.is_empty());
+    assert_ne!(text, "");
     let failures = text.lines().filter_map(|line| {
         let case: Value = serde_json::from_str(line).expect("a case is JSON");
         let has_patterns = case.get("match").or(case.get("nomatch")).is_some();

@@ -226,7 +226,7 @@ fn non_utf8_arguments_are_refused() {
     let name = std::ffi::OsStr::from_bytes(b"\xff.json");
     let output = crate::harness::netsplit_command(&["run"]).arg(name).output().unwrap();
     assert_eq!(output.status.code(), Some(2));
-    assert!(output.stdout.is_empty());
+    assert_eq!(output.stdout, [] as [u8; 0]);
 }
 
 #[test]

@@ -35,9 +35,9 @@ fn every_kind_of_picture_is_self_contained_and_keeps_text_as_text() {
 fn a_link_draws_the_same_picture_as_flags() {
     let svg_from_flags =
         render(&["start", "--set=attempts=2", "--figure=diagram", "--at=14s", "--theme=dark"]);
-    assert!(svg_from_flags == render(&["?lab=start&attempts=2&view=diagram&t=14s&theme=dark"]));
-    assert!(svg_from_flags == render(&["?lab=start&step=1&figure=diagram&t=14s&theme=dark"]));
-    assert!(svg_from_flags != render(&["?lab=start&figure=diagram&t=14s&theme=dark"]));
+    assert_eq!(svg_from_flags, render(&["?lab=start&attempts=2&view=diagram&t=14s&theme=dark"]));
+    assert_eq!(svg_from_flags, render(&["?lab=start&step=1&figure=diagram&t=14s&theme=dark"]));
+    assert_ne!(svg_from_flags, render(&["?lab=start&figure=diagram&t=14s&theme=dark"]));
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn a_file_is_written_only_on_success() {
     }
     assert_eq!(netsplit(&["render", &scenario_path, "-o", &scenario_path]).exit_code, 2);
     assert_eq!(render(&[&scenario_path, "-o", &output_path]), "");
-    assert!(file_contents() == render(&[&scenario_path]));
+    assert_eq!(file_contents(), render(&[&scenario_path]));
 }
 
 #[test]

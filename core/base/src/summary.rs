@@ -446,7 +446,7 @@ mod tests {
         let original = Summary { charts, ..Summary::default() };
         let mut round_tripped = original.clone();
         let flat_values = round_tripped.detach();
-        assert!(round_tripped.charts[0].lines[0].values.is_empty());
+        assert_eq!(round_tripped.charts[0].lines[0].values, [] as [f64; 0]);
         round_tripped.attach(&flat_values);
         assert_eq!(original, round_tripped);
     }

@@ -362,7 +362,7 @@ impl RemainingDeadline {
         let Some(Span(nanos)) = remaining else {
             return Self::UNSAID;
         };
-        let exponent = (u64::BITS - nanos.leading_zeros()).saturating_sub(Self::MANTISSA_BITS);
+        let exponent = nanos.bit_width().saturating_sub(Self::MANTISSA_BITS);
         // The largest encodable duration exceeds any deadline that a scenario can set.
         let max_encoded = u16::MAX - 1;
         if exponent > u32::from(max_encoded >> Self::MANTISSA_BITS) {

@@ -8,9 +8,9 @@ use flate2::Crc;
 use flate2::read::ZlibDecoder;
 use netsplit_labs::link::Link;
 use netsplit_scenario::scenario::LONGEST;
-use quick_xml::Reader;
 use quick_xml::escape::escape;
 use quick_xml::events::Event;
+use quick_xml::{Reader, XmlVersion};
 
 /// The size of the largest picture that is read, in bytes.
 pub const MAX_PICTURE_BYTES: usize = 32_000_000;
@@ -125,7 +125,7 @@ fn link_in_svg(file: &[u8]) -> Result<String, &'static str> {
             Event::Start(element) | Event::Empty(element) => {
                 if let Some(link) = element.try_get_attribute(ATTRIBUTE).or(Err(DAMAGED))? {
                     return link
-                        .decode_and_unescape_value(reader.decoder())
+                        .normalized_value(XmlVersion::Implicit1_0)
                         .map(String::from)
                         .or(Err(DAMAGED));
                 }

@@ -35,7 +35,7 @@ impl Subject {
     pub fn of(fault: Option<ReadersFault>, example: Option<Example>) -> Self {
         match fault {
             Some(fault) => Self::Action(fault, example),
-            None => example.map(Self::Example).unwrap_or_default(),
+            None => example.map_or_default(Self::Example),
         }
     }
 

@@ -53,7 +53,7 @@ fn a_decoded_snapshot_is_equal_and_still_deduplicates_retries() {
     }]);
     let decoded: [raft::Durable<Command, KeyValue>; 2] = [
         serde_json::from_slice(&serde_json::to_vec(&durable).unwrap()).unwrap(),
-        postcard::from_bytes(&postcard::to_allocvec(&durable).unwrap()).unwrap(),
+        postcard::from_bytes(&postcard::to_vec(&durable).unwrap()).unwrap(),
     ];
     for copy in decoded {
         assert_eq!(copy, durable);

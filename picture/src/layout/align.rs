@@ -521,7 +521,7 @@ mod tests {
             |targets: [f64; 4]| isotonic_regression(&targets.map(|target| (target, 1.0)));
         assert_eq!(unweighted([1.0, 3.0, 2.0, 4.0]), [1.0, 2.5, 2.5, 4.0]);
         assert_eq!(isotonic_regression(&[(4.0, 3.0), (0.0, 1.0)]), [3.0, 3.0]);
-        assert!(isotonic_regression(&[]).is_empty());
+        assert_eq!(isotonic_regression(&[]), [] as [f64; 0]);
     }
 
     #[test]

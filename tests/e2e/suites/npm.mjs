@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
+import { stripTypeScriptTypes } from "node:module";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { deflateRawSync } from "node:zlib";
-import ts from "typescript";
 import { host } from "../harness.mjs";
 import { execute, project } from "../npm-package.mjs";
 import { small } from "../page.mjs";
@@ -93,11 +93,11 @@ export const tests = {
   },
 
   "the shorthands that the types accept run, and parse expands them": async () => {
-    const { outputText } = ts.transpileModule(read("tests/e2e/types/program.ts"), { compilerOptions: { target: "es2022" } });
+    const program = stripTypeScriptTypes(read("tests/e2e/types/program.ts"));
     const scenario = small();
     scenario.workload.users.rate = 400;
     const link = `#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`;
-    const source = `${outputText}\nconsole.log(parse("${link}").scenario.workload.users.rate);`;
+    const source = `${program}\nconsole.log(parse("${link}").scenario.workload.users.rate);`;
     assert.equal(await inNode(source), "400/s\n");
   },
 

@@ -66,7 +66,7 @@ fn struct_to_interface(item: &ItemStruct) -> (String, Vec<String>) {
     let mut text =
         format!("\n{}export interface {type_name} {{\n", doc_comment(&doc_text(&item.attrs), 0));
     for field in &fields.named {
-        let name = field.ident.as_ref().map(ToString::to_string).unwrap_or_default();
+        let name = field.ident.as_ref().map_or_default(ToString::to_string);
         let restored_field = RESTORED_FIELDS
             .iter()
             .find(|(parent, field, _, _)| *parent == struct_name && *field == name);

@@ -1,7 +1,5 @@
 //! The Markdown blocks of every release still resolve to the same embed.
 
-#![expect(clippy::unwrap_used, reason = "a helper fails its test")]
-
 use netsplit_formats::block::{Block, Source};
 use netsplit_labs::presets;
 use serde_json::{Value, json};

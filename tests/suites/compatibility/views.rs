@@ -1,7 +1,5 @@
 //! A view survives every format, for released links and blocks and for changed labs.
 
-#![expect(clippy::unwrap_used, reason = "a helper fails its test")]
-
 use netsplit_formats::block::write::block_text;
 use netsplit_formats::block::{Block, Resolved};
 use netsplit_labs::link::baseline::{CHANGED_FROM, reference_run, with_short_baseline};

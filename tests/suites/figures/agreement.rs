@@ -137,7 +137,7 @@ fn the_line_of_a_request_type_covers_only_that_type() {
     let (run, _) = run_lab("two-phase-commit", &[]);
     // Every transfer fails while its coordinator is down.
     let value = |metric| timeline_value(&run.summary, metric, 14.0);
-    assert!(value("availability of transfer") == 0.0);
+    assert_eq!(value("availability of transfer"), 0.0);
     assert!(value("availability of payment") > value("availability"));
 }
 

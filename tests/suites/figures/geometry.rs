@@ -234,7 +234,7 @@ fn long_references_graphviz_has_at_most_two_crossings_fewer() {
     for (seed, ours, theirs) in &counts {
         println!("{ours} against {theirs}: {}", seeded_design(*seed, 10 + seed / 3 % 11));
     }
-    assert!(counts.is_empty());
+    assert_eq!(counts, [] as [(u32, usize, usize); 0]);
 }
 
 #[test]

@@ -166,7 +166,10 @@ fn throttling_ends_once_per_period() {
         assert_near(pair[1].1 - pair[0].1, 0.1);
     }
     let with_higher_limit = RequestFigure::on_open("cpu-throttling", &[("limit", "2")], "Response");
-    assert!(with_higher_limit.rows_containing("throttled").is_empty());
+    assert_eq!(
+        with_higher_limit.rows_containing("throttled"),
+        [] as [&netsplit_replay::figures::request::Lane; 0]
+    );
 }
 
 #[test]
@@ -236,8 +239,9 @@ fn a_lost_packet_is_followed_by_its_retransmission() {
     let lane_start = |text| trace.lanes.iter().find(|lane| lane.text.contains(text)).unwrap().from;
     assert!(lane_start("retransmitted") - lane_start("lost") >= 0.2);
     let slow_network = [("reliable", "yes"), ("network.latency", "210ms")];
-    assert!(
-        RequestFigure::on_open("fallacies", &slow_network, "").rows_containing("lost").is_empty()
+    assert_eq!(
+        RequestFigure::on_open("fallacies", &slow_network, "").rows_containing("lost"),
+        [] as [&netsplit_replay::figures::request::Lane; 0]
     );
 }
 

@@ -54,7 +54,7 @@ fn check_each_design(
 fn ratios_stay_between_zero_and_one(sample: Sample) {
     check_each_design(sample, 60, |number| {
         let ratios = named_ratios(&summarise(architecture(number).value(), 1));
-        assert!(!ratios.is_empty());
+        assert_ne!(ratios, [] as [(std::string::String, f64); 0]);
         let out_of_range = ratios.into_iter().find(|(_, value)| !(0.0..=1.0).contains(value));
         out_of_range.map(|(name, value)| format!("{name} is {value}"))
     });

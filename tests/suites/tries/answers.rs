@@ -134,7 +134,7 @@ pub(super) fn misquotes(step: &Try, result: &StepResult<'_>) -> Option<String> {
         let texts: Vec<_> = ids.iter().filter_map(|id| tile_text(summary.metric(id)?)).collect();
         texts.join("; ")
     };
-    let old_tiles = result.compared.as_ref().map(tiles).unwrap_or_default();
+    let old_tiles = result.compared.as_ref().map_or_default(tiles);
     let mut new_tiles = tiles(&result.after);
     if result.is_race {
         new_tiles = format!("{old_tiles}; {new_tiles}");

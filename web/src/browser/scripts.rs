@@ -53,8 +53,7 @@ pub(crate) async fn call(script: &str, name: &str, argument: &JsValue) -> Result
 /// Returns the `(path, value)` settings that a custom element from `static/products.js` reports with its `change` event.
 pub(crate) fn settings_of(event: &web_sys::Event) -> Vec<(String, String)> {
     let texts = texts_of(event, "settings");
-    let pairs = texts.chunks_exact(2);
-    pairs.map(|pair| (pair[0].clone(), pair[1].clone())).collect()
+    texts.as_chunks::<2>().0.iter().cloned().map(Into::into).collect()
 }
 
 /// Reads an array of strings from a property of the event's target.
@@ -62,6 +61,6 @@ pub fn texts_of(event: &web_sys::Event, property: &str) -> Vec<String> {
     let property_value =
         event.target().and_then(|element| Reflect::get(&element, &property.into()).ok());
     let list = property_value.and_then(|value| value.dyn_into::<Array>().ok());
-    let texts = list.as_ref().map(Array::to_vec).unwrap_or_default();
+    let texts = list.as_ref().map_or_default(Array::to_vec);
     texts.iter().filter_map(JsValue::as_string).collect()
 }

@@ -263,7 +263,7 @@ fn Slider(props: &SliderProps) -> Html {
     html! {
         <div class="slide">
           <div class="rail" style={format!("--fill:{:.3}", f64::from(position) / f64::from(last_position.max(1)))}>
-            { control.curve.as_ref().map(|(_, curve)| curve.clone()).unwrap_or_default() }
+            { control.curve.as_ref().map_or_default(|(_, curve)| curve.clone()) }
             { target_mark(control, *kind, scale) }
             <input type="range" min="0" max={last_position.to_string()} step="1" value={position.to_string()}
                 onpointerenter={enter.reform(|_: PointerEvent| ())} onfocus={enter.reform(|_: FocusEvent| ())}

@@ -48,7 +48,7 @@ struct KickerProps {
 fn Kicker(props: &KickerProps) -> Html {
     let lab = props.lab.as_deref();
     lab.and_then(|lab| path::navigation(lab, &props.dispatch))
-        .unwrap_or_else(|| html! { <p class="kicker">{ &props.family }{ lab.map(progress::completion_mark).unwrap_or_default() }</p> })
+        .unwrap_or_else(|| html! { <p class="kicker">{ &props.family }{ lab.map_or_default(progress::completion_mark) }</p> })
 }
 
 #[derive(Properties, PartialEq)]

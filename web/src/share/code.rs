@@ -51,7 +51,7 @@ pub(super) fn Code(props: &CodeProps) -> Html {
     };
     let url = address::absolute(&view.address());
     let has_poster = props.choices.has_poster() && lab_with_poster(&view, state).is_none();
-    let poster = use_poster(Some(&view).filter(|_| props.is_embed && has_poster));
+    let poster = use_poster((props.is_embed && has_poster).then_some(&view));
     let text = use_memo((url.clone(), format, table.cloned(), poster.clone()), |_| {
         format.write(&view, state, &poster)
     });

@@ -67,7 +67,7 @@ pub(crate) fn use_drop(state: &StateHandle, can_import: bool) -> (Html, Callback
 
 /// Opens dropped files. Call it during the event: the browser empties `data` afterwards.
 fn open_dropped_files(data: &DataTransfer, can_import: bool, opener: Opener) {
-    let files = data.files().map(|files| Array::from(&files)).unwrap_or_default();
+    let files = data.files().map_or_default(|files| Array::from(&files));
     let entries = file_system_entries(data).unwrap_or_default();
     let is_folder = |entry: JsValue| {
         Reflect::get(&entry, &"isDirectory".into()).is_ok_and(|value| value.is_truthy())

@@ -167,7 +167,7 @@ fn element(view: &View, state: &State, title: &str, poster: &Poster) -> String {
 
 /// An optional attribute whose value needs no escaping, with its leading space.
 fn attribute(name: &str, value: Option<String>) -> String {
-    value.map(|value| format!(" {name}=\"{value}\"")).unwrap_or_default()
+    value.map_or_default(|value| format!(" {name}=\"{value}\""))
 }
 
 /// Braces start an expression in MDX.

@@ -85,8 +85,11 @@ impl GifWriter {
         // Most rows are unchanged, and comparing a whole row is much faster.
         let rows = rows.enumerate().filter(|(_, (current, previous))| current != previous);
         let changed_points = rows.flat_map(|(y, (current, previous))| {
-            let pixel_pairs =
-                current.chunks_exact(BYTES_PER_PIXEL).zip(previous.chunks_exact(BYTES_PER_PIXEL));
+            let pixel_pairs = current
+                .as_chunks::<BYTES_PER_PIXEL>()
+                .0
+                .iter()
+                .zip(previous.as_chunks::<BYTES_PER_PIXEL>().0);
             let differing =
                 pixel_pairs.enumerate().filter(|(_, (current, previous))| current != previous);
             differing.map(move |(x, _)| [x, y])
@@ -170,7 +173,7 @@ mod tests {
                 let region = (frame.left, frame.top, frame.width, frame.height);
                 assert_eq!(region, (1, 1, 3, 2), "only what changed is kept");
             }
-            for (index, pixel) in frame.buffer.chunks_exact(BYTES_PER_PIXEL).enumerate() {
+            for (index, pixel) in frame.buffer.as_chunks::<BYTES_PER_PIXEL>().0.iter().enumerate() {
                 let (x, y) = (index % usize::from(frame.width), index / usize::from(frame.width));
                 let canvas_index =
                     (y + usize::from(frame.top)) * SIZE.0 + x + usize::from(frame.left);

@@ -91,7 +91,7 @@ fn SloEditor(props: &SloEditorProps) -> Html {
     let input = field.clone();
     let onsubmit = set.reform(move |event: SubmitEvent| {
         event.prevent_default();
-        input.cast::<HtmlInputElement>().map(|input| input.value()).unwrap_or_default()
+        input.cast::<HtmlInputElement>().map_or_default(|input| input.value())
     });
     let slo = props.slo.clone();
     use_effect_with((field.clone(), source.is_some()), move |(field, _)| {

@@ -253,6 +253,6 @@ mod tests {
             shown_controls("controls=attempts,rate,attempts&global.errors=5%25"),
             ["attempts", "rate"]
         );
-        assert!(shown_controls("controls=").is_empty());
+        assert_eq!(shown_controls("controls="), [""; 0]);
     }
 }

@@ -271,7 +271,7 @@ impl State {
             PanelMessage::OpenChart(None),
             ComparisonMessage::ForgetEarlier,
             ViewMessage::Figure(None),
-            ViewMessage::WeakPoints(Some(figure).filter(|_| !is_default))
+            ViewMessage::WeakPoints((!is_default).then_some(figure))
         ]);
         effects
     }

@@ -187,7 +187,7 @@ impl Connection {
 
     fn receive(&self, event: &web_sys::Event) {
         self.silent_ticks.set(self.silent_ticks.get().and(Some(0)));
-        let message = event.dyn_ref().map(MessageEvent::data).unwrap_or_default();
+        let message = event.dyn_ref().map_or_default(MessageEvent::data);
         if let Some(response) = field(&message, "response") {
             (self.notify)(Event::Response(response));
         } else if let Some(progress) = field(&message, "progress") {

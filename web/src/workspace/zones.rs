@@ -41,7 +41,7 @@ pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
         move |event: SubmitEvent| {
             event.prevent_default();
             let field = field.cast::<HtmlInputElement>();
-            props.toggle_zone(field.map(|field| field.value()).unwrap_or_default());
+            props.toggle_zone(field.map_or_default(|field| field.value()));
         }
     };
     html! {

@@ -21,8 +21,7 @@ pub fn draw_poster(
     source: Option<String>,
     revisions: Option<Vec<String>>,
 ) -> Result<String, String> {
-    let first_error =
-        |errors: Vec<BlockError>| errors.first().map(ToString::to_string).unwrap_or_default();
+    let first_error = |errors: Vec<BlockError>| errors.first().map_or_default(ToString::to_string);
     let block = Block::parse(text).map_err(first_error)?;
     let source = match (block.source(), source) {
         (Source::Lab(id), None) => {

@@ -25,7 +25,7 @@ impl Packed {
     /// Serializes a value.
     pub fn of<T: Serialize>(value: &T) -> Self {
         // Serializing numbers, strings, lists and options cannot fail.
-        Self(postcard::to_allocvec(value).unwrap_or_default())
+        Self(postcard::to_vec(value).unwrap_or_default())
     }
 
     /// Decodes the value; `None` if the bytes are not a valid `T`.

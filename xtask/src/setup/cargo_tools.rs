@@ -23,7 +23,7 @@ pub(crate) struct CargoTool {
     is_on_conda_forge: bool,
 }
 
-/// The bundler. Newer versions need a newer Rust than the project does.
+/// The bundler.
 pub(crate) const TRUNK: CargoTool = CargoTool {
     name: "trunk",
     package: "trunk",
@@ -61,7 +61,7 @@ pub(crate) const TRUNK: CargoTool = CargoTool {
 pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
     name: "wasm-bindgen",
     package: "wasm-bindgen-cli",
-    version: "0.2.130",
+    version: "0.2.132",
     program: "wasm-bindgen",
     // `--locked` is omitted because the tool's lock file names a yanked crate. Only the crates that process WebAssembly are optimised; most others
     // provide HTTP and TLS for the test runner.
@@ -74,28 +74,7 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
         "--config=profile.release.package.wasm-bindgen-cli.opt-level=0",
     ],
     compile_minutes: 3,
-    prebuilt: Some(Release {
-        url_prefix: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/0.2.130/wasm-bindgen-0.2.130-",
-        strip_components: 1,
-        archives: &[
-            (
-                "x86_64-unknown-linux-musl",
-                "9687f3bb551b9f66f37ed32a40d7913a00f7962db653054e56857bc306c3227f",
-            ),
-            (
-                "aarch64-unknown-linux-musl",
-                "99ffc93ce80081b91632e2b539b782821a8f3439ab0fddc645287462b2f55d3d",
-            ),
-            (
-                "aarch64-apple-darwin",
-                "b90ddb9357f584b1af897d58ad77e4cce2b48fc17e2a967bc249a87f72809444",
-            ),
-            (
-                "x86_64-apple-darwin",
-                "eb209c115b7cb95832423c1aa3f4d06d6c53f63ef74fc4b6fb79ef0b2eea5f10",
-            ),
-        ],
-    }),
+    prebuilt: None,
     is_on_conda_forge: false,
 };
 
@@ -105,19 +84,12 @@ pub(crate) const BINDGEN_ONLY: CargoTool = CargoTool {
     package: "netsplit-bindgen",
     install_options: &["--locked", "--path", "xtask/bindgen"],
     compile_minutes: 2,
-    prebuilt: None,
     ..WASM_BINDGEN
 };
 
 /// Installs the `wasm-bindgen` command, without compiling its test runner.
 pub(crate) fn install_bindgen() -> TaskResult {
-    if WASM_BINDGEN.is_installed()?
-        || BINDGEN_ONLY.is_installed()?
-        || WASM_BINDGEN.install_prebuilt()?
-    {
-        return Ok(());
-    }
-    BINDGEN_ONLY.compile()
+    if WASM_BINDGEN.is_installed()? { Ok(()) } else { BINDGEN_ONLY.install() }
 }
 
 /// Puts `wasm-bindgen` into Trunk's cache, because Trunk could only download it from GitHub. Other projects use that cache too, so it gets the

@@ -17,7 +17,6 @@ pub(crate) use browser::{Browser, FLAGS};
 pub(crate) use generators::for_generators;
 pub(crate) use venv::{for_python, interpreter_path};
 
-use crate::toolchain::Toolchain;
 use crate::{TaskResult, paths};
 use std::path::PathBuf;
 
@@ -47,13 +46,10 @@ pub(crate) fn for_trunk() -> TaskResult<PathBuf> {
     cargo_tools::TRUNK.ensure_installed()
 }
 
-/// Installs what a Trunk that the user has started needs. A hook can change neither its toolchain nor its search path.
+/// Installs what a Trunk that the user has started needs. A hook cannot change its search path.
 pub(crate) fn for_users_trunk() -> TaskResult {
     prerequisites::check_for_page()?;
     wasm_std::install()?;
-    if !Toolchain::Default.compiles_wasm() {
-        return Err("only Debian's Rust compiles for WebAssembly here: set RUSTUP_TOOLCHAIN=debian, or run `cargo xtask serve`".into());
-    }
     cargo_tools::copy_bindgen_to_trunk()
 }
 

@@ -81,8 +81,9 @@ fn download(url: &str, file: &Path) -> bool {
     succeeds_within(curl.arg(file).arg(url), DOWNLOAD_TIMEOUT)
 }
 
-fn sha256(bytes: &[u8]) -> String {
-    format!("{:x}", Sha256::digest(bytes))
+/// The checksum in hexadecimal.
+pub(super) fn sha256(bytes: &[u8]) -> String {
+    Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat()
 }
 
 #[cfg(all(test, unix))]

@@ -6,11 +6,11 @@ use crate::run::{command, stdout_of};
 use crate::toolchain::{self, WASM_TARGET};
 
 /// The oldest supported major version of Node.
-const MIN_NODE_VERSION: u32 = 20;
+const MIN_NODE_VERSION: u32 = 26;
 
 /// Checks the prerequisites for building the web page. The error lists every missing program.
 pub(super) fn check_for_page() -> TaskResult {
-    let has_wasm = is_on_path("rustup") || toolchain::wasm_toolchain().is_some();
+    let has_wasm = is_on_path("rustup") || toolchain::compiles_wasm();
     fail_if_missing(&missing_programs(has_wasm, node_version().as_deref(), is_on_path("npm")))
 }
 
@@ -60,17 +60,17 @@ mod tests {
     #[test]
     fn one_error_names_every_missing_program() {
         let error = fail_if_missing(&missing_programs(false, None, false)).unwrap_err();
-        for expected in ["https://rustup.rs", "Node 20 or newer; found none", "- npm."] {
+        for expected in ["https://rustup.rs", "Node 26 or newer; found none", "- npm."] {
             assert!(error.contains(expected), "{error}");
         }
     }
 
     #[test]
     fn node_versions_are_compared_as_numbers() {
-        for version in ["v20.0.0", "v24.1.0", "v100.0.0"] {
+        for version in ["v26.0.0", "v27.1.0", "v100.0.0"] {
             assert_eq!(fail_if_missing(&missing_programs(true, Some(version), true)), Ok(()));
         }
-        for version in ["v18.19.0", "v8.17.0", "unknown"] {
+        for version in ["v24.19.0", "v8.17.0", "unknown"] {
             let error = fail_if_missing(&missing_programs(true, Some(version), true)).unwrap_err();
             assert!(error.contains(&format!("found {version}.")), "{error}");
         }

@@ -3,7 +3,6 @@
 use super::{apt, is_on_path};
 use crate::run::{command, run, stdout_of};
 use crate::{TaskResult, paths};
-use sha2::{Digest, Sha256};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -20,7 +19,7 @@ pub(crate) fn for_python() -> TaskResult<PathBuf> {
 pub(super) fn install(name: &str, requirements: &str) -> TaskResult<PathBuf> {
     let contents = fs::read(paths::root().join(requirements))
         .map_err(|cause| format!("cannot read {requirements}: {cause}"))?;
-    let hash = format!("{:x}", Sha256::digest(&contents));
+    let hash = super::prebuilt::sha256(&contents);
     let folder = paths::tool_folder(name, &hash[..12])?;
     let python = interpreter_path(&folder);
     let stamp = folder.join("installed.txt");

@@ -47,7 +47,7 @@ impl Gate<'_> {
                 && Weakness::ALL.iter().any(|it| self.selects(*it) && cell.incident.may_show(*it))
                 && self.baseline.as_ref().is_none_or(|it| !it.has_untested(&cell.incident.key))
         };
-        let load = Some(&findings.load).filter(|_| self.selects(Weakness::Bottleneck));
+        let load = self.selects(Weakness::Bottleneck).then_some(&findings.load);
         let harmed = cells.clone().filter(is_harmed);
         let mut reasons: Vec<_> = if let Some(baseline) = &self.baseline {
             let worse = harmed.filter_map(|cell| baseline.regression(cell));

@@ -73,7 +73,7 @@ fn broken_fields(output: &[Value], line: &str) -> Vec<String> {
 fn every_field_of_the_snapshot_is_printed() {
     let mut failures = Vec::new();
     let paragraphs: Vec<_> = include_str!("snapshot/fields.txt").split("\n\n").skip(1).collect();
-    assert!(!paragraphs.is_empty());
+    assert_ne!(paragraphs, [] as [&str; 0]);
     for paragraph in paragraphs {
         let (command, lines) = paragraph.split_once('\n').expect("a command, then fields");
         let output = run_and_parse_json(command);

@@ -205,7 +205,7 @@ impl Answer {
         let explanation = &explanations[index];
         let lone_node = explanation.cause.as_ref().and_then(|chain| chain.lone_node);
         let remedy = |trials| Remedy::of(search, (trials, index), lone_node, document);
-        self.remedy = trials.as_ref().map(remedy).unwrap_or_default();
+        self.remedy = trials.as_ref().map_or_default(remedy);
         self.triggers = explanation.triggers.clone().unwrap_or_default();
         self.cause_text = search.cause_text(index, explanation.cause.as_ref());
         self.cause.clone_from(&explanation.cause);

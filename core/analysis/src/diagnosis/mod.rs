@@ -62,7 +62,7 @@ pub(crate) fn diagnose<'a>(
     let found = explanations.iter().filter_map(|explanation| explanation.triggers.as_ref());
     let paths = found.flat_map(|triggers| &triggers.paths).chain(goal.triggers.iter().flatten());
     let trials = Trials::new(goal, &failing, &distinct(paths.cloned()), reruns);
-    Findings { search: trials.as_ref().map(search).unwrap_or_default(), explanations, trials }
+    Findings { search: trials.as_ref().map_or_default(search), explanations, trials }
 }
 
 fn explain(target: &Target<'_>, failing: &Sample, reruns: &Reruns<'_>) -> Explanation {

@@ -198,6 +198,6 @@ mod tests {
         assert_eq!(fault_kinds("app->db"), ["cut", "latency", "loss", "set"]);
         assert_eq!(fault_kinds("app/1->db"), fault_kinds("app->db"));
         assert!(fault_kinds("app/2").contains(&"crash".to_owned()));
-        assert!(fault_kinds("nobody").is_empty());
+        assert_eq!(fault_kinds("nobody"), [""; 0]);
     }
 }

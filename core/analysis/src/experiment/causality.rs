@@ -462,7 +462,7 @@ mod tests {
         assert!(before.at <= drawn_at && drawn_at <= after.at, "{before:?} {after:?}");
         assert!((after.at - before.at).as_millis() <= 2.0, "{before:?} {after:?}");
         assert_eq!(after.chance().times, 20);
-        assert!(!analysis.events().is_empty());
+        assert_ne!(analysis.events().len(), 0);
     }
 
     #[test]

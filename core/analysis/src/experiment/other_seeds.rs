@@ -232,7 +232,7 @@ impl Question {
                     [pooled.misses, pooled.requests].map(|count| Unit::Count.print(count as f64));
                 let holds =
                     if failure.is_some() { CheckOutcome::No } else { CheckOutcome::Undecided };
-                let failure = failure.map(|text| format!(" {text}")).unwrap_or_default();
+                let failure = failure.map_or_default(|text| format!(" {text}"));
                 let seeds = tried + 1;
                 let text =
                     format!("On {seeds} seeds, {misses} of {requests} requests miss it.{failure}");

@@ -101,7 +101,7 @@ mod tests {
                 .map(|want| (want.to_owned(), CheckOutcome::Yes))
                 .to_vec(),
         };
-        assert!(Threshold::on("goodput", &results).is_empty());
+        assert_eq!(Threshold::on("goodput", &results), []);
         let limits = Threshold::on("p99", &results);
         assert_eq!(limits.len(), 1);
         limits[0].clone()

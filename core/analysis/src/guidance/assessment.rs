@@ -125,7 +125,7 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
     }
     let assess_fix = |advice: &Advice| {
         measure_fix(document, advice, simulator).unwrap_or_else(|issues| {
-            let reason = issues.0.first().map(ToString::to_string).unwrap_or_default();
+            let reason = issues.0.first().map_or_default(ToString::to_string);
             Assessment::new(
                 advice,
                 &MeasuredEffect::unknown(format!("the changed scenario is invalid ({reason})")),

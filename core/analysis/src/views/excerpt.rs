@@ -412,7 +412,7 @@ mod tests {
     #[test]
     fn a_valid_history_shows_its_first_operations() {
         let excerpt = excerpt_of(&[(0, "invoke", "write", "1"), (1, "invoke", "read", "nil")]);
-        assert!(excerpt.proof.is_empty());
+        assert_eq!(excerpt.proof, [0; 0]);
         assert!(excerpt.note.starts_with("All operations are shown."), "{}", excerpt.note);
         assert_eq!(excerpt.places, 2);
         assert!(excerpt.lanes[0].bars[0].open);

@@ -82,7 +82,7 @@ mod tests {
         let sample = downsample_evenly((0..1000).collect(), 12, rank);
         assert!(sample.iter().all(|number| rank(number) != SamplingRank::Common));
         assert_eq!(downsample_evenly(vec![1, 2, 3], 3, rank), [1, 2, 3]);
-        assert!(downsample_evenly(Vec::new(), 3, rank).is_empty());
-        assert!(downsample_evenly(vec![1, 2, 3], 0, rank).is_empty());
+        assert_eq!(downsample_evenly(Vec::new(), 3, rank), [0; 0]);
+        assert_eq!(downsample_evenly(vec![1, 2, 3], 0, rank), [0; 0]);
     }
 }

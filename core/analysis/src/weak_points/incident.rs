@@ -219,7 +219,7 @@ impl Incidents {
     /// An invalid design has none.
     fn of_design(design: &Document) -> Self {
         let planned = runner::plan(design).ok().zip(design.scenario().ok());
-        planned.map(|(plan, scenario)| Self::of(&plan, &scenario.write())).unwrap_or_default()
+        planned.map_or_default(|(plan, scenario)| Self::of(&plan, &scenario.write()))
     }
 
     /// `expanded` is the scenario with its defaults.

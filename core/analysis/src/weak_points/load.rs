@@ -193,7 +193,7 @@ impl Survey {
             present,
             holds,
             breaks: failed.as_ref().map(|loaded| loaded.factor),
-            broken: failed.as_ref().map(|loaded| loaded.broken.clone()).unwrap_or_default(),
+            broken: failed.as_ref().map_or_default(|loaded| loaded.broken.clone()),
             fills: bottleneck.map(|bottleneck| bottleneck.noun),
             ..LoadLimit::default()
         };

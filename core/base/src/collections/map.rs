@@ -293,13 +293,13 @@ impl<K: Ord, V> SortedMap<K, V> {
                 Some((last, _)) if last.borrow() < key => chunk = middle + 1,
                 _ => end = middle,
             }
-            middle = (chunk + end) >> 1;
+            middle = usize::midpoint(chunk, end);
         }
         let entries = self.chunk(chunk);
         let mut index = 0;
         let mut end = entries.len();
         while index < end {
-            let middle = (index + end) >> 1;
+            let middle = usize::midpoint(index, end);
             match entries[middle].0.borrow().cmp(key) {
                 Ordering::Less => index = middle + 1,
                 Ordering::Greater => end = middle,

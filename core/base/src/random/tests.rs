@@ -158,8 +158,9 @@ fn every_input_bit_changes_half_of_the_output() {
 fn extreme_words_stay_inside_the_open_interval() {
     assert_eq!(to_open_unit_interval(0).to_bits(), (0.5 / (1_u64 << 52) as f64).to_bits());
     assert!(to_open_unit_interval(u64::MAX) < 1.0);
-    assert!(
-        (1.0 - to_open_unit_interval(u64::MAX)).to_bits() == to_open_unit_interval(0).to_bits()
+    assert_eq!(
+        (1.0 - to_open_unit_interval(u64::MAX)).to_bits(),
+        to_open_unit_interval(0).to_bits()
     );
 }
 

@@ -200,8 +200,7 @@ pub fn accesses(recording: &Recording) -> impl Iterator<Item = Access> {
     let mut details = log.details.iter().peekable();
     calls.map(move |(index, call)| {
         let entry = details.next_if(|(id, _)| id.0 == index);
-        let Details { is_detached, is_miss, step } =
-            entry.map(|(_, details)| *details).unwrap_or_default();
+        let Details { is_detached, is_miss, step } = entry.map_or_default(|(_, details)| *details);
         let source = log.sources.get(index as usize).copied().unwrap_or_default();
         Access { call: *call, is_detached, is_miss, step, source }
     })

@@ -216,7 +216,7 @@ impl Expectation {
             CheckOutcome::No if is_negated => CheckOutcome::Yes,
             outcome => outcome,
         };
-        let says = result.map(|result| result.says.clone()).unwrap_or_default();
+        let says = result.map_or_default(|result| result.says.clone());
         ObjectiveResult::new(&self.text, holds, says)
     }
 }

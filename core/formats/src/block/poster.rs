@@ -16,7 +16,7 @@ fn hash(text: &str) -> String {
     let text = dedent(text.trim_start_matches('\u{feff}'));
     let lines = text.lines().map(|line| line.trim_end_matches([' ', '\t']));
     let lines = lines.filter(|line| !line.is_empty());
-    let bytes = lines.flat_map(|line| line.bytes().chain([b'\n']));
+    let bytes = lines.flat_map(|line| line.bytes().chain(*b"\n"));
     let hash = bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3)
     });

@@ -24,7 +24,7 @@ pub fn block_revisions(block: &Block) -> Vec<Revision> {
     // Any block may depend on the lab's design, like a link with a setting.
     let parameter = block.keys.e.map_or_else(|| "set".to_owned(), |engine| format!("e={engine}"));
     let revisions_of = |lab| Link::revisions_of(&format!("lab={lab}&{parameter}"), "");
-    block.keys.lab.as_ref().map(revisions_of).unwrap_or_default()
+    block.keys.lab.as_ref().map_or_default(revisions_of)
 }
 
 /// Like [`Block::resolve`]. `adjust` gets the scenario with the block's settings, and the seed, before any step or design applies.

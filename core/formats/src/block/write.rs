@@ -29,7 +29,7 @@ pub fn block_text(link: &Link) -> String {
     let title = view.title.take();
     let mut text = if let Some((id, changes)) = &lab {
         let engine = link.revision().map_or_else(|| parse_scalar(ENGINE), Value::from);
-        let title = title.map(|title| entry("title", title)).unwrap_or_default();
+        let title = title.map_or_default(|title| entry("title", title));
         [entry("lab", id.as_str()), entry("e", engine), title, changes_yaml(changes)].concat()
     } else {
         let mut scenario = scenario_keys(shared, link.lab.is_some());

@@ -357,7 +357,7 @@ fn build_entries(children: &[Node]) -> Result<Vec<Entry>, String> {
     let mut entries = Vec::new();
     let mut merged_maps = Vec::new();
     let mut keys = BTreeSet::new();
-    for pair in children.chunks_exact(2) {
+    for pair in children.as_chunks::<2>().0 {
         let position = pair[0].position;
         let value = &pair[1];
         let Content::Scalar(key, is_plain) = &*pair[0].content else {

@@ -246,7 +246,7 @@ fn retry_policy(call: &Call, overrides_default: bool) -> Map {
         );
     }
     let retry = &call.retry;
-    let base = Some(retry.base).filter(|_| has_exponential_backoff(call));
+    let base = has_exponential_backoff(call).then_some(retry.base);
     let base = format_duration(base.unwrap_or(Span::ZERO));
     Map::default()
         .with_comment("attempts", retry.attempts - 1, "retry.attempts, excluding the first attempt")

@@ -90,7 +90,7 @@ fn effective_policies(call: &Call) -> Call {
     let call = call.clone();
     Call {
         breaker: call.breaker.filter(|breaker| breaker.enabled),
-        retry: Some(call.retry).filter(|_| is_retried).unwrap_or_else(Retry::none),
+        retry: if is_retried { call.retry } else { Retry::none() },
         request_size,
         response_size,
         label: None,

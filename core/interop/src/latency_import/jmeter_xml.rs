@@ -4,8 +4,8 @@ use std::io::Read;
 
 use netsplit_base::params::shorten;
 use netsplit_formats::input::InputError;
-use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
+use quick_xml::{Reader, XmlVersion};
 
 use super::fit::ExtractedLatencies;
 use super::request::ImportRequest;
@@ -76,8 +76,8 @@ pub(super) fn read(
 fn attribute(element: &BytesStart<'_>, name: &str) -> String {
     let mut attributes = element.attributes();
     let mut attributes = attributes.with_checks(false).map_while(Result::ok);
-    let matching_attribute = attributes.find(|attribute| attribute.key.as_ref() == name.as_bytes());
+    let matching_attribute = attributes.find(|attribute| attribute.key.as_ref() == name);
     let value = matching_attribute
-        .and_then(|attribute| attribute.decode_and_unescape_value(element.decoder()).ok());
+        .and_then(|attribute| attribute.normalized_value(XmlVersion::Implicit1_0).ok());
     value.unwrap_or_default().into_owned()
 }

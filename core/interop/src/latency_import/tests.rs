@@ -432,7 +432,10 @@ fn a_mismatched_mean_gets_a_note_with_an_adjusted_distribution() {
         assert!((adjusted.mean().unwrap() - 0.01).abs() < 1e-4);
         assert_eq!(adjusted.quantile(0.5), Span::from_millis(3));
     }
-    assert!(import_ok("avg=26ms min=1ms med=3ms max=101ms", "").measured.notes.is_empty());
+    assert_eq!(
+        import_ok("avg=26ms min=1ms med=3ms max=101ms", "").measured.notes,
+        [] as [std::string::String; 0]
+    );
 }
 
 #[test]

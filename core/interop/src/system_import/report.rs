@@ -130,7 +130,7 @@ impl QuantileFit {
             format_time(self.observed),
             self.interval.map(format_time).join(" to "),
             self.simulated.map_or_else(|| "no request".to_owned(), format_time),
-            self.error().map(format_error).unwrap_or_default(),
+            self.error().map_or_default(format_error),
             verdict.to_owned(),
         ]
     }

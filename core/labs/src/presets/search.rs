@@ -244,7 +244,7 @@ mod tests {
             let top_ids: Vec<_> = results.iter().take(5).map(|lab| lab.id.as_str()).collect();
             assert!(top_ids.contains(&lab), "{query}: {top_ids:?}");
         }
-        assert!(search(&labs, "nonsense").0.is_empty());
+        assert_eq!(search(&labs, "nonsense").0, [] as [&presets::GalleryEntry; 0]);
     }
 
     #[test]

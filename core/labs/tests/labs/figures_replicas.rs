@@ -32,11 +32,11 @@ fn a_stale_read_has_disjoint_quorums() {
     let frames = replica_frames("quorum", &[]);
     let stale_frames: Vec<_> =
         frames.iter().filter(|figure| figure.caption.starts_with("Stale")).collect();
-    assert!(!stale_frames.is_empty());
+    assert_ne!(stale_frames, [] as [&netsplit_replay::figures::replicas::Replicas; 0]);
     for figure in stale_frames {
         let [write, read] = [0, 1].map(|lane| &figure.lanes[lane].cells);
         assert_eq!((write.len(), read.len()), (3, 2));
-        assert!(figure.overlap.is_empty());
+        assert_eq!(figure.overlap, [] as [u32; 0]);
         assert!(read.iter().all(|cell| cell.1 != write[0].1));
     }
 }
@@ -44,9 +44,9 @@ fn a_stale_read_has_disjoint_quorums() {
 #[test]
 fn majority_quorums_always_overlap() {
     let frames = replica_frames("quorum", &[("r", "3")]);
-    assert!(frames[0].lanes.is_empty());
+    assert_eq!(frames[0].lanes, [] as [netsplit_replay::figures::replicas::Lane; 0]);
     for figure in frames[4..].iter().filter(|figure| figure.lanes[1].cells.len() == 3) {
-        assert!(!figure.overlap.is_empty());
+        assert_ne!(figure.overlap, [] as [u32; 0]);
         assert_eq!(figure.tone, Tone::Good);
     }
     assert!(!frames[40].replicas[4].is_up);

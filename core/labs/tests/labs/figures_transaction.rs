@@ -32,7 +32,7 @@ fn figures_with<const N: usize>(
 fn participants_block_while_the_coordinator_is_down() {
     let [start, blocked, end] =
         figures_at("two-phase-commit", "transaction:transfer", [0.0, 10.0, 24.0]);
-    assert!(start.lanes.is_empty());
+    assert_eq!(start.lanes, [] as [netsplit_replay::figures::transaction::Lane; 0]);
     assert!(blocked.caption.headline.starts_with("Blocked"));
     assert_eq!(blocked.lanes[0].fault, "down");
     for lane in &blocked.lanes[1..] {
@@ -55,7 +55,7 @@ fn a_saga_compensates_while_a_participant_is_down() {
 fn an_order_stays_open_when_its_event_is_lost() {
     let [state] = figures_at("saga-choreography", "transaction", [14.0]);
     let inventory = state.lanes.iter().find(|lane| lane.name == "Inventory");
-    assert!(inventory.unwrap().states.is_empty());
+    assert_eq!(inventory.unwrap().states, [] as [netsplit_replay::figures::transaction::Period; 0]);
     assert!(state.now.is_some());
 }
 

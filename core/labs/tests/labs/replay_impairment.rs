@@ -7,8 +7,14 @@ use netsplit_replay::replay::impairment::{RouteLinks, of_process};
 
 #[test]
 fn a_healthy_process_has_no_impairments() {
-    assert!(of_process(&ProcessCondition::default()).is_empty());
-    assert!(route_links(&[LinkCondition::default()]).impairments().is_empty());
+    assert_eq!(
+        of_process(&ProcessCondition::default()),
+        [] as [netsplit_base::frame::Impairment; 0]
+    );
+    assert_eq!(
+        route_links(&[LinkCondition::default()]).impairments(),
+        [] as [netsplit_base::frame::Impairment; 0]
+    );
 }
 
 #[test]

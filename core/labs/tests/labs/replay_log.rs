@@ -34,6 +34,9 @@ fn lines_can_be_filtered_by_text_kind_and_node() {
         let text = format!("{} {}", line.place, line.says);
         location.split(' ').all(|word| text.contains(word))
     }));
-    assert!(!matching_lines.is_empty());
-    assert!(log("nothing says this", EventKind::All, None).is_empty());
+    assert_ne!(matching_lines, [] as [netsplit_base::panel::LogLine; 0]);
+    assert_eq!(
+        log("nothing says this", EventKind::All, None),
+        [] as [netsplit_base::panel::LogLine; 0]
+    );
 }

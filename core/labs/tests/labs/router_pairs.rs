@@ -22,10 +22,13 @@ fn a_value_becomes_visible_exactly_at_its_commit() {
     let initial_read = read_event(7, 3);
     let old_read = read_event(9, 3);
     let new_read = read_event(9, written_by(7));
-    assert!(violations(&[initial_read, commit, new_read, read_event(10, 4)], &[]).is_empty());
-    assert!(violations(&[initial_read, old_read], &[]).is_empty());
+    assert_eq!(
+        violations(&[initial_read, commit, new_read, read_event(10, 4)], &[]),
+        [] as [std::vec::Vec<u32>; 0]
+    );
+    assert_eq!(violations(&[initial_read, old_read], &[]), [] as [std::vec::Vec<u32>; 0]);
     assert_eq!(violations(&[initial_read, commit, old_read], &[]), [[7, 9]]);
-    assert!(violations(&[initial_read, commit, old_read], &[3]).is_empty());
+    assert_eq!(violations(&[initial_read, commit, old_read], &[3]), [] as [std::vec::Vec<u32>; 0]);
     assert_eq!(violations(&[initial_read, commit, read_event(9, 0)], &[]), [[7, 9]]);
     assert_eq!(violations(&[initial_read, new_read], &[]), [[7, 9]]);
 }

@@ -112,7 +112,7 @@ fn a_saga_that_times_out_compensates() {
         let affected_requests =
             operations.filter(|request| (3.1..4.5).contains(&request.arrived.as_secs()));
         let outcomes: Vec<_> = affected_requests.filter_map(|request| request.outcome).collect();
-        assert!(!outcomes.is_empty());
+        assert_ne!(outcomes, [] as [netsplit_engine::vocabulary::Outcome; 0]);
         assert!(outcomes.iter().all(|actual| *actual == outcome), "{limit}: {outcomes:?}");
     }
 }
@@ -225,5 +225,8 @@ fn state_tables_show_each_step() {
         |row: usize| -> Vec<_> { rows[row].cells.iter().map(|cell| &*cell.text).collect() };
     assert_eq!(cell_texts(0), ["A", "\u{2026}", "compensating"]);
     assert_eq!(cell_texts(rows.len() - 1), ["A", "A", "completed"]);
-    assert!(replay.state_tables(Instant(3_100_000_000), node_index("a")).is_empty());
+    assert_eq!(
+        replay.state_tables(Instant(3_100_000_000), node_index("a")),
+        [] as [netsplit_base::panel::StateTable; 0]
+    );
 }

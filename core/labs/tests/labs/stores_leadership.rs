@@ -82,6 +82,6 @@ fn entries_that_conflict_with_committed_entries_are_marked() {
         cells.into_iter().filter(|cell| cell.tone == Tone::Bad).collect::<Vec<_>>()
     };
     let conflicts: Vec<_> = (1..=10).flat_map(conflicting_cells).collect();
-    assert!(!conflicts.is_empty());
+    assert_ne!(conflicts, [] as [netsplit_base::panel::Cell; 0]);
     assert!(conflicts.iter().all(|cell| cell.says.contains("conflicts with committed entry")));
 }

@@ -158,7 +158,7 @@ fn a_leader_fault_without_a_leader_has_no_effect_and_is_reported() {
     let run = runner::run(&store_scenario(3, &faults), 1).unwrap();
     let notice = "The fault “leader:db not started” was not tested: there was no leader at 0s, so the fault on leader:db had no effect. Start the fault at another time.";
     assert_eq!(run.summary.notices, [notice]);
-    assert!(run.recording.resolved_targets[0].processes.is_empty());
+    assert_eq!(run.recording.resolved_targets[0].processes, [] as [u32; 0]);
 }
 
 #[test]

@@ -190,6 +190,6 @@ mod tests {
         assert!(!frozen.thaw(1, 7));
         assert!(frozen.thaw(2, 7));
         assert!(!frozen.freeze(1, 7) && !frozen.freeze(2, 7));
-        assert!(frozen.keys().is_empty());
+        assert_eq!(frozen.keys(), [] as [u32; 0]);
     }
 }

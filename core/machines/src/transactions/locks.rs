@@ -226,10 +226,10 @@ mod tests {
         assert_eq!(locks.acquire(3, ITEM_A, Exclusive), LockResult::Waits);
         assert_eq!(locks.acquire(4, ITEM_A, Shared), LockResult::Waits, "behind the writer");
         assert_eq!(locks.waiter_count(), 2);
-        assert!(locks.release_all(1).is_empty());
+        assert_eq!(locks.release_all(1), [] as [u32; 0]);
         assert_eq!(locks.release_all(2), [3]);
         assert_eq!(locks.release_all(3), [4]);
-        assert!(locks.release_all(4).is_empty());
+        assert_eq!(locks.release_all(4), [] as [u32; 0]);
         assert_eq!(locks, Locks::default(), "nothing is left behind");
     }
 
@@ -290,7 +290,7 @@ mod tests {
             locks.acquire(transaction, item, Exclusive);
         }
         assert!(locks.is_deadlocked(3));
-        assert!(locks.release_all(3).is_empty());
+        assert_eq!(locks.release_all(3), [] as [u32; 0]);
         assert_eq!(locks.new_heads, [2]);
         assert!(locks.is_deadlocked(2));
     }

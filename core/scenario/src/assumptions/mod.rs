@@ -59,7 +59,7 @@ fn source_document(plan: &Plan) -> Option<&Document> {
 
 /// The sliders of single parts that are above zero, with their values.
 pub fn raised_sliders(plan: &Plan) -> Vec<(PartSlider, f64)> {
-    source_document(plan).map(fault_values).map(PartSlider::raised).unwrap_or_default()
+    source_document(plan).map(fault_values).map_or_default(PartSlider::raised)
 }
 
 /// Stores a document and its assumptions in its plan.

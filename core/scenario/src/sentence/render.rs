@@ -181,7 +181,7 @@ fn noun_phrase(id: &str, name: &str, unit: Option<Unit>) -> (&'static str, Strin
 pub(super) fn metric_phrase(metric: &Metric) -> Sentence {
     let (id, scope) = split_metric_id(&metric.id);
     // The name of a metric for one request type or topic ends with that scope, which becomes a piece.
-    let suffix = scope.map(|scope| format!(" for {}", scope_title(scope))).unwrap_or_default();
+    let suffix = scope.map_or_default(|scope| format!(" for {}", scope_title(scope)));
     let name = metric.name.get(..metric.name.len().saturating_sub(suffix.len()));
     let name = name.unwrap_or(&metric.name);
     let (name, noun) = match name.strip_suffix(" (successes)") {

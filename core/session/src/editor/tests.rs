@@ -118,7 +118,7 @@ fn removing_any_lab_node_or_call_succeeds_or_reports_an_error() {
                         lab.id
                     );
                 }
-                Err(issues) => assert!(!issues.to_string().is_empty()),
+                Err(issues) => assert_ne!(issues.to_string(), ""),
             }
         }
     }
@@ -219,9 +219,7 @@ fn any_parameter_can_be_a_control() {
     );
     assert_eq!(with_control.get("controls.0.to"), Some(&160.into()));
     assert_eq!(with_control.get("controls.0.name"), Some(&"concurrency".into()));
-    assert!(
-        netsplit_scenario::scenario::controls(&toggle(&with_control), &with_control).is_empty()
-    );
+    assert_eq!(netsplit_scenario::scenario::controls(&toggle(&with_control), &with_control), []);
     assert!(edit(&blank_document(), &Edit::Control("nodes.service.colour".into())).is_err());
 }
 
@@ -392,7 +390,7 @@ fn reads_and_writes_take_separate_paths() {
     let restored = restrict_call(&partly_restored, "service->broker", "Reads and writes");
     assert_eq!(restored.get("nodes.service.handlers.any").unwrap().as_array().unwrap().len(), 3);
     assert_eq!(restrict_call(&read_only_store, "service->store", "Reads and writes"), unrestricted);
-    assert!(operations::operation_choices(&split_design, "users->service").is_empty());
+    assert_eq!(operations::operation_choices(&split_design, "users->service"), []);
 }
 
 #[test]

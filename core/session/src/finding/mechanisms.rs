@@ -65,7 +65,7 @@ impl<'a> CauseLocation<'a> {
 pub(super) fn fault_setting_path(document: &Document, index: u32) -> Option<String> {
     let fault = fault_values(document).get(index as usize)?;
     let name = fault["name"].as_str().map_or_else(|| index.to_string(), str::to_owned);
-    let owner = Some(format!("faults.{name}")).filter(|_| PartSlider::of_fault(fault).is_none())?;
+    let owner = PartSlider::of_fault(fault).is_none().then(|| format!("faults.{name}"))?;
     let controls = parameters(document, document, &owner);
     let mut paths = FAULT_SETTINGS.iter().map(|key| format!("{owner}.{key}"));
     paths.find(|path| has_slider(&controls, path))

@@ -112,7 +112,7 @@ impl<'a> DiagnosedRun<'a> {
         let parts =
             texts.into_iter().filter_map(|(label, text)| Some((label.to_owned(), text?.clone())));
         let listed = triggers.text.clone().filter(|_| cause.is_none() || triggers.paths.len() > 1);
-        let of_cause = cause.as_ref().map(|chain| self.highlight_of(chain)).unwrap_or_default();
+        let of_cause = cause.as_ref().map_or_default(|chain| self.highlight_of(chain));
         ShownDiagnosis {
             parts: parts.collect(),
             statement: sentence![listed, cause.as_ref().map(|chain| chain.text.clone())],

@@ -128,6 +128,6 @@ mod tests {
         };
         assert_eq!(chosen_metric("availability"), "stale_reads");
         assert_eq!(chosen_metric("p99"), "p99");
-        assert!(differing_metrics(&[&small_quorum, &small_quorum], &[]).is_empty());
+        assert_eq!(differing_metrics(&[&small_quorum, &small_quorum], &[]), Vec::<&Metric>::new());
     }
 }

@@ -77,7 +77,7 @@ impl Outline {
             },
             tries: story.tries.0.iter().map(LabStep::of).collect(),
             columns: columns.map(|column| column.name.clone()).collect(),
-            rows: story.table.as_ref().map(table_rows).unwrap_or_default(),
+            rows: story.table.as_ref().map_or_default(table_rows),
             watch: story.watch.clone(),
             not_modelled: story.not_modelled.clone(),
             source: story.source.clone(),

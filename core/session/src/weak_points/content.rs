@@ -126,7 +126,7 @@ impl WeakPoints {
         let legend = is_final.then(|| self.table().legend());
         WeakPointMap {
             rows: parts.into_iter().map(row).collect(),
-            highlight: selected.map(highlight).unwrap_or_default(),
+            highlight: selected.map_or_default(highlight),
             notes: load.into_iter().chain(legend).collect(),
         }
     }

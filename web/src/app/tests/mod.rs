@@ -302,7 +302,7 @@ fn a_lesson_step_is_applied_and_undone_as_one_edit() {
         ("1".to_owned(), "300/s".to_owned())
     );
     assert_eq!(after_undo.settings.step_index(), None);
-    assert!(after_undo.place().topics().is_empty());
+    assert_eq!(after_undo.place().topics(), [""; 0]);
     assert_eq!(after_undo.after(Action::Redo).settings.step_index(), Some(0));
 }
 

@@ -44,7 +44,7 @@ fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
     let state = state.after(Action::Figure("queue:db".to_owned()));
     assert_eq!(state.linked_view().parameters(), [("figure".to_owned(), "queue:db".to_owned())]);
     let state = state.after(Action::Figure("queue:app".to_owned()));
-    assert!(state.linked_view().parameters().is_empty());
+    assert_eq!(state.linked_view().parameters(), []);
     let selection_only = with_figure("select=app");
     assert_eq!(selection_only.stage().wanted_figure(), DIAGRAM);
     assert_eq!(selection_only.linked_view().parameters().len(), 1);
@@ -142,15 +142,15 @@ fn hovering_in_settings() -> Rc<State> {
 #[test]
 fn only_a_visible_page_with_a_slider_in_use_prefetches() {
     let state = hovering_in_settings();
-    assert!(!prefetch_hint(&state, true, 3).changes.is_empty());
-    assert!(prefetch_hint(&state, false, 3).changes.is_empty());
-    assert!(prefetch_hint(&start_lab().after(run_result(1, 0.0)), true, 3).changes.is_empty());
+    assert_ne!(prefetch_hint(&state, true, 3).changes.len(), 0);
+    assert_eq!(prefetch_hint(&state, false, 3).changes, []);
+    assert_eq!(prefetch_hint(&start_lab().after(run_result(1, 0.0)), true, 3).changes, []);
 }
 
 #[test]
 fn the_simple_view_asks_only_for_the_curve_of_the_slider_in_use() {
     let state = super::introduction::open_simple_view("lab=start");
-    assert!(wanted_points(&state).changes.is_empty());
+    assert_eq!(wanted_points(&state).changes, []);
     let state = state.after(set_control("attempts", "3", false));
     let changes = wanted_points(&state).changes;
     let is_of_slider =

@@ -86,8 +86,7 @@ fn opening_a_file_succeeds_or_reports_an_error() {
 fn every_lab_survives_the_transfer_from_the_worker() {
     for preset in netsplit_labs::presets::all() {
         let sent = OpenedLink::of(&Link::open(&format!("lab={}", preset.id), "")).unwrap();
-        let received: OpenedLink =
-            postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
+        let received: OpenedLink = postcard::from_bytes(&postcard::to_vec(&sent).unwrap()).unwrap();
         assert_eq!(received.original.controls, sent.original.controls);
         assert_eq!(received.original.outline, sent.original.outline);
         assert_eq!(document_of(&received.original), preset.document());

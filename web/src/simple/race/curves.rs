@@ -72,7 +72,7 @@ impl RaceCurves {
         let varying = samples.iter().filter_map(|side| first_varying_metric([side, side], metrics));
         let index = crossing_index.or(varying.min()).unwrap_or(0);
         let metric = metrics.get(index);
-        let series = metric.map(series_of).unwrap_or_default();
+        let series = metric.map_or_default(series_of);
         let all_points = series.concat();
         let plots = metric.filter(|_| !all_points.is_empty()).map(|metric| {
             let range =

@@ -38,7 +38,7 @@ fn fault_options_need_a_valid_scenario() {
     let options = run_query(query_for(with_replicas("3")));
     let crash = options.iter().find(|fault| fault.name == "Crash").unwrap();
     assert!(crash.fault.contains(r#""target":"app""#) && crash.fault.contains(r#""lasts""#));
-    assert!(run_query(query_for("{".to_owned())).is_empty());
+    assert_eq!(run_query(query_for("{".to_owned())), []);
 }
 
 #[test]

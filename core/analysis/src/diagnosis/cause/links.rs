@@ -35,7 +35,7 @@ impl TracedRun<'_> {
     }
 
     fn roots(&self, journey: &CallTree, cause: Cause, depth: u32) -> Option<Vec<Cause>> {
-        let mechanism = Some(cause.mechanism).filter(|_| depth < MAX_DEPTH)?;
+        let mechanism = (depth < MAX_DEPTH).then_some(cause.mechanism)?;
         let node = cause.place.node(&self.plan.shape);
         match (mechanism, mechanism.delay(), cause.place) {
             (.., Place::Process(process)) if mechanism.is_queueing() => {

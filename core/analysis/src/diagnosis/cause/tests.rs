@@ -187,14 +187,14 @@ fn waterfalls_match_the_request_query() {
     assert!(!took.is_empty() && took.len() <= 8);
     assert!(took.iter().all(|request| (0.01..0.02).contains(&latency(*request))));
     let empty_range = RequestQuery::Took { from: 0.02, to: 0.01 };
-    assert!(shown(empty_range).is_empty());
+    assert_eq!(shown(empty_range), [0; 0]);
     let in_flight = shown(RequestQuery::At(12.0));
-    assert!(!in_flight.is_empty());
+    assert_ne!(in_flight.len(), 0);
     assert!(in_flight.iter().all(|request| {
         let request = &operations[*request as usize];
         request.arrived.as_secs() <= 12.0 && request.completed.as_secs() >= 12.0
     }));
     assert!(in_flight.is_sorted_by(|request, next| latency(*request) >= latency(*next)));
     assert_eq!(shown(RequestQuery::One(7)), [7]);
-    assert!(shown(RequestQuery::One(u32::MAX)).is_empty());
+    assert_eq!(shown(RequestQuery::One(u32::MAX)), [0; 0]);
 }

@@ -281,7 +281,7 @@ impl TestedFix {
             assessment.warning = worse.map(|worse| format!("it is a trade-off: {worse}"));
         }
         if let Some(phrase) = self.marks.iter().copied().find_map(limit_phrase) {
-            let other = assessment.warning.map(|warning| warning + "; ").unwrap_or_default();
+            let other = assessment.warning.map_or_default(|warning| warning + "; ");
             assessment.warning = Some(format!("{other}it is not enough {phrase}"));
         }
         assessment

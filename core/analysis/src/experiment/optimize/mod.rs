@@ -242,7 +242,7 @@ impl Optimizer {
             self.remaining_candidates().filter(|candidate| !self.is_screened(candidate));
         let Some(leader) = self.best_candidate() else {
             let cheapest = unscreened.min_by(|left, right| compare_cost(left, right));
-            return (Phase::Screening, cheapest.map(screening_batch).unwrap_or_default());
+            return (Phase::Screening, cheapest.map_or_default(screening_batch));
         };
         let possibly_cheaper = unscreened.filter(|candidate| candidate.may_beat(leader));
         let rival_runs: Vec<_> = possibly_cheaper.flat_map(screening_batch).collect();

@@ -239,7 +239,7 @@ fn the_goodput_line_excludes_fallbacks() {
     let requests = chart(&summary, "answers");
     let [before, after] = [8.0, 15.0].map(|seconds| requests.place(seconds).unwrap());
     assert_near(goodput[before], 50.0, 0.01);
-    assert!(goodput[after] == 0.0);
+    assert_eq!(goodput[after], 0.0);
     assert_eq!(requests.lines[3].name, "fallback");
     assert_near(requests.lines[3].values[after], 50.0, 0.01);
 }

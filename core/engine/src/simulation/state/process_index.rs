@@ -42,7 +42,7 @@ impl<K: Key> ProcessIndex<K> {
 
     /// Drains a process's keys that are still in `live`, in that map's order.
     pub(super) fn take<V>(&mut self, process: u32, live: &SlotMap<K, V>) -> Vec<K> {
-        let mut keys = self.0.get_mut(process as usize).map(std::mem::take).unwrap_or_default();
+        let mut keys = self.0.get_mut(process as usize).map_or_default(std::mem::take);
         keys.retain(|key| live.contains_key(*key));
         sort::by_key(&mut keys, |key| *key);
         keys
@@ -69,7 +69,7 @@ mod tests {
         let remaining_keys = index.take(0, &tasks);
         let expected: Vec<_> = tasks.keys().collect();
         assert_eq!(remaining_keys, expected);
-        assert!(index.take(0, &tasks).is_empty());
-        assert!(index.take(1, &tasks).is_empty());
+        assert_eq!(index.take(0, &tasks), []);
+        assert_eq!(index.take(1, &tasks), []);
     }
 }

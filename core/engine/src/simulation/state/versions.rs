@@ -86,7 +86,7 @@ impl VersionTable {
         if left == right {
             return left;
         }
-        let right_vector = self.vectors.get(right.0).map(Rc::clone).unwrap_or_default();
+        let right_vector = self.vectors.get(right.0).map_or_default(Rc::clone);
         self.with_minimums(left, right_vector.iter().map(|(store, version)| (*store, *version)))
     }
 

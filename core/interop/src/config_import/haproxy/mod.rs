@@ -132,8 +132,7 @@ impl ConfigFile {
         if let Some(statement) = statement.filter(|_| !matches_any_pattern(kind, PROXY_SECTIONS)) {
             return statement.report_unapplied(OTHER_SECTIONS, &[]);
         }
-        let mut section =
-            statement.map(|statement| self.open_section(statement)).unwrap_or_default();
+        let mut section = statement.map_or_default(|statement| self.open_section(statement));
         // A fragment may omit its section's `mode`, so HTTP is assumed.
         section.proxy.is_http |= header.is_none();
         for directive in body {

@@ -131,7 +131,7 @@ impl BlockSettings {
     pub(super) fn module_policy(&self, module: usize, upstream: Option<&Upstream>) -> Policy {
         let name = MODULES[module];
         let module = &self.modules[module];
-        let mut policy = upstream.map(|upstream| upstream.policy.clone()).unwrap_or_default();
+        let mut policy = upstream.map_or_default(|upstream| upstream.policy.clone());
         policy.section_paths.extend_from_slice(&self.section_paths);
         let (seconds, description) = if self.is_stream {
             (600, "proxy_timeout is 10m")

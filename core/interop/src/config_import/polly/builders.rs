@@ -238,7 +238,7 @@ impl<'a> Interpreter<'a> {
                 return Some(Value::Unknown);
             }
             "AddHttpClient" | "AddRefitClient" | "AddGrpcClient" => {
-                let key = Some(arguments.first()).filter(|_| step.type_argument.is_empty());
+                let key = step.type_argument.is_empty().then(|| arguments.first());
                 let pipeline =
                     self.create_pipeline(key.as_ref().map_or(step.type_argument, key_text), true);
                 self.pipelines[pipeline].is_client = true;
@@ -308,7 +308,7 @@ impl<'a> Interpreter<'a> {
                 return self.run_builder_callback(pipeline, name, arguments);
             }
             "AddPipeline" | "AddPolicyHandler" | "AddTransientHttpErrorPolicy" => {
-                let argument = Some(transient_http_error()).filter(|_| name.contains("Transient"));
+                let argument = name.contains("Transient").then(transient_http_error);
                 let is_callback = matches!(first_argument, Value::Closure(..));
                 let nested_policy = if is_callback {
                     self.invoke_callback(&first_argument, argument)

@@ -189,7 +189,7 @@ fn defaults(product: Product) -> Value {
     let mut defaults = node_defaults().into_iter();
     let entry = defaults
         .find(|entry| entry.product == product.name() && entry.part.starts_with("replicat"));
-    entry.map(|entry| entry.value).unwrap_or_default()
+    entry.map_or_default(|entry| entry.value)
 }
 
 fn merged(mut settings: Value, overrides: &Value) -> Value {

@@ -105,7 +105,7 @@ pub(super) struct Tags(Vec<(TagKey, String)>);
 impl Tags {
     fn add(&mut self, key: TagKey, mut value: String) {
         if key == TagKey::Url {
-            value = url_host(&value).map(str::to_owned).unwrap_or_default();
+            value = url_host(&value).map_or_default(str::to_owned);
         }
         // Ignore empty values, so that they do not override a fallback tag.
         let is_set = !value.is_empty() || matches!(key, TagKey::Error | TagKey::Query);

@@ -55,7 +55,7 @@ impl Members {
 
     /// The highest index plus one, or 0 for an empty set.
     pub(super) const fn index_bound(self) -> usize {
-        (u64::BITS - self.0.leading_zeros()) as usize
+        self.0.bit_width() as usize
     }
 
     /// The replicas in ascending order.

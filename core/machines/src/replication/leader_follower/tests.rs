@@ -447,7 +447,7 @@ fn a_restarted_leader_needs_a_new_promotion() {
     assert_eq!(group.write(0, 7), WRITTEN);
     group.crash(0);
     group.start(0);
-    assert!(group.leaders().is_empty());
+    assert_eq!(group.leaders(), [] as [u32; 0]);
     group.run_for_millis(500);
     assert_eq!(group.leaders(), [0]);
     assert_eq!(group.replica(0).term(), 2);

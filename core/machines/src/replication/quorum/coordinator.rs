@@ -70,7 +70,7 @@ impl<T> PendingOperation<T> {
     /// If the store uses hints, the version that must still reach all N replicas or be stored as a hint.
     fn version_to_hand_off(&self, keeps_hints: bool) -> Option<Versioned> {
         match self.phase {
-            Phase::Writing(copy) => Some(copy).filter(|_| keeps_hints || self.settings.spares > 0),
+            Phase::Writing(copy) => (keeps_hints || self.settings.spares > 0).then_some(copy),
             Phase::Reading
             | Phase::WritingBack(_)
             | Phase::Repairing

@@ -134,7 +134,7 @@ mod tests {
         let versions: Vec<_> = (0..2000).map(|key| (key, 5)).collect();
         let local = tree(&versions);
         let mut remote = tree(&versions);
-        assert!(find_differing_leaves(&local, &remote).is_empty());
+        assert_eq!(find_differing_leaves(&local, &remote), [] as [u32; 0]);
         remote.update_version(7, Some(version(5)), version(6));
         let differing_leaves = find_differing_leaves(&local, &remote);
         assert_eq!(differing_leaves.len(), 1);

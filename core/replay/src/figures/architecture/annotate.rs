@@ -257,7 +257,7 @@ impl Annotator<'_> {
                 let latency = self.latencies.iter().find(|latency| joins(latency));
                 links.push(ReplicaLink {
                     ends: [first as u32, second as u32],
-                    latency: latency.map(|latency| latency.value.clone()).unwrap_or_default(),
+                    latency: latency.map_or_default(|latency| latency.value.clone()),
                     condition: String::new(),
                     is_cut: (self.are_separated)(&ends),
                 });

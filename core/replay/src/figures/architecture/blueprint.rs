@@ -69,7 +69,7 @@ impl Blueprint {
     /// The labels of a document; none if it is invalid. Its plan adds the latencies between regions.
     pub fn of(document: &Document, plan: Option<&Plan>) -> Self {
         let scenario = document.scenario();
-        scenario.map(|scenario| Self::of_parsed(document, &scenario, plan)).unwrap_or_default()
+        scenario.map_or_default(|scenario| Self::of_parsed(document, &scenario, plan))
     }
 
     /// Like [`Self::of`], for a caller that has the document's scenario.
@@ -107,10 +107,7 @@ impl Blueprint {
             let stays_local = call.is_some_and(|call| call.balance == Balance::Nearest);
             parts.push(LabelledPart {
                 is_call: true,
-                role: Role {
-                    facts: call.map(policy_phrases).unwrap_or_default(),
-                    ..Role::default()
-                },
+                role: Role { facts: call.map_or_default(policy_phrases), ..Role::default() },
                 call: CallDesign {
                     purpose: facts,
                     users,
@@ -118,9 +115,7 @@ impl Blueprint {
                     stays_local,
                     ..CallDesign::default()
                 },
-                settings: call
-                    .map(|_| document.value()["calls"][&name].to_string())
-                    .unwrap_or_default(),
+                settings: call.map_or_default(|_| document.value()["calls"][&name].to_string()),
                 name,
                 ..LabelledPart::default()
             });

@@ -89,7 +89,7 @@ impl LeadershipHistory {
             vacancies_by_store.into_iter().flatten().find(|(first, _)| *first == processes.start);
         Self {
             appends: AppendHistory::new(plan, recording, processes.clone()),
-            leaderless_periods: store_vacancies.map(|(_, periods)| periods).unwrap_or_default(),
+            leaderless_periods: store_vacancies.map_or_default(|(_, periods)| periods),
             snapshots: snapshots.collect(),
             stale_reads: StaleReads::new(plan, recording, &processes),
             quorums: paxos.map(|paxos| (paxos.election_quorum, paxos.commit_quorum)),

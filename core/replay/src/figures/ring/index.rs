@@ -104,8 +104,7 @@ impl RingSource {
             }
             is_same
         });
-        let mut keys_per_shard =
-            placements.first().map(|(_, counts, _)| counts.clone()).unwrap_or_default();
+        let mut keys_per_shard = placements.first().map_or_default(|(_, counts, _)| counts.clone());
         for (start, target_counts, moves) in &placements {
             let shards = (0..).zip(keys_per_shard.iter().zip(target_counts));
             let shards = shards.map(|(shard_index, (before, after))| Shard {

@@ -62,7 +62,7 @@ impl Allowances {
 pub(super) fn doubt(facts: &EvaluationContext<'_>, goal: &Slo) -> Option<Caveat> {
     let Slo::Metric { id, comparison: Comparison::AtMost, bound } = goal else { return None };
     let (name, scope) = split_metric_id(id);
-    let of_scope = scope.map(|scope| format!(" of {scope}")).unwrap_or_default();
+    let of_scope = scope.map_or_default(|scope| format!(" of {scope}"));
     let text = if Family::of(id) == Family::Latency {
         let (_, counts) = resolve_metric_id(facts, id)?;
         let failures = unexcused(facts, scope, &failure_count);

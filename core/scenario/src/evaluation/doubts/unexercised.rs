@@ -210,7 +210,7 @@ fn idle_chaos(plan: &Plan, document: &Document) -> Option<String> {
                 .iter()
                 .any(|drawn| drawn.origin as usize == *index && drawn.does_something())
     })?;
-    let name = fault.name().map(|name| format!(" \u{201c}{name}\u{201d}")).unwrap_or_default();
+    let name = fault.name().map_or_default(|name| format!(" \u{201c}{name}\u{201d}"));
     Some(format!(
         "The `chaos` entry{name} drew no fault. Raise `duration`, or the number of its faults."
     ))

@@ -297,7 +297,7 @@ impl MachineSettings for Settings {
     }
 
     fn read_promise(&self) -> ConsistencyLevel {
-        self.embedded().map(MachineSettings::read_promise).unwrap_or_default()
+        self.embedded().map_or_default(MachineSettings::read_promise)
     }
 
     fn term(&self) -> &'static str {

@@ -99,8 +99,7 @@ pub(super) fn lost_commit_counts(
         }
     }
     let node = facts.plan.shape.processes[table.first as usize].node;
-    let final_log =
-        facts.recording.stored_commits.get(&node).map(Vec::as_slice).unwrap_or_default();
+    let final_log = facts.recording.stored_commits.get(&node).map_or_default(Vec::as_slice);
     for request in final_log.iter().filter_map(|(_, value, _)| writer_of(*value)) {
         if let Some((lost, unmatched)) = lost.get_mut(&request).zip(unmatched.get_mut(&request)) {
             *unmatched = unmatched.saturating_sub(1);

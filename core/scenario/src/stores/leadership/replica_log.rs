@@ -87,7 +87,7 @@ impl ReplicaLogs {
         let source_log = self.logs.iter().find(matches_snapshot);
         let missing_entries =
             source_log.and_then(|log| log.entries.get(known_length..index as usize));
-        let missing_entries = missing_entries.map(<[_]>::to_vec).unwrap_or_default();
+        let missing_entries = missing_entries.map_or_default(<[_]>::to_vec);
         let entries = &mut self.logs[replica].entries;
         entries.extend(missing_entries);
         entries.resize(index as usize, LogEntry::default());

@@ -58,7 +58,7 @@ fn a_design_opens_with_the_trigger_and_cause_of_the_command_line() {
         let run = runner::run(&document, seed).unwrap();
         let finding = Finding::of(&document, &run, &FindingOptions::default()).unwrap();
         assert_eq!(finding.diagnosis.is_some(), !labels.is_empty());
-        let parts = finding.diagnosis.map(|diagnosis| diagnosis.parts).unwrap_or_default();
+        let parts = finding.diagnosis.map_or_default(|diagnosis| diagnosis.parts);
         let parts: Vec<_> = parts.iter().map(|(label, text)| (&**label, text.clone())).collect();
         assert_eq!(parts.iter().map(|(label, _)| *label).collect::<Vec<_>>(), labels);
         assert_eq!(

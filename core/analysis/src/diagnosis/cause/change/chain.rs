@@ -143,7 +143,7 @@ impl Profile {
         let cause = main.part.cause;
         let links_of = |id: &str| self.links.iter().find(|known| known.0 == id && known.1 == cause);
         let known = links_of(id).or_else(|| links_of(main.harm?.metric()?));
-        let mut links = known.map(|(.., links)| links.clone()).unwrap_or_default();
+        let mut links = known.map_or_default(|(.., links)| links.clone());
         if links.before.iter().any(|(link, _)| self.is_cleared(*link, &main.witnesses, cleared)) {
             links.before.clear();
         }

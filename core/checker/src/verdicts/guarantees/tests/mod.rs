@@ -100,7 +100,7 @@ fn weaker_guarantees_accept_more_histories() {
     let expected = ["linearizable", "sequential", "causal", "monotonic-reads"];
     assert_eq!(violated_guarantees(&flip_flop), expected);
     let fresh_reads = [&writes[..], &[read(2, "2"), read(3, "2")]].concat();
-    assert!(violated_guarantees(&fresh_reads).is_empty());
+    assert_eq!(violated_guarantees(&fresh_reads), [] as [&str; 0]);
 }
 
 /// Client 1's write to x wins the conflict. No total order explains this: that write would have to follow the write to z, which client 1 then misses.

@@ -123,7 +123,7 @@ impl<'a> HandlerPairs<'a> {
         let handler = |place: &(u16, u16)| Handler::at(plan, *place, kind);
         let places = |target| Footprint::of_call(plan, target, kind).handlers;
         let action_places = places(call.action);
-        let undo_places = call.compensation.map(places).unwrap_or_default();
+        let undo_places = call.compensation.map_or_default(places);
         let mut step = StepHandlers {
             entries: entry_places(plan, call.action).iter().filter_map(handler).collect(),
             action: action_places.iter().filter_map(handler).collect(),

@@ -34,7 +34,7 @@ impl UntrackedEffects {
     pub(super) fn of(plan: &Plan, step: CallStep, kind: RequestKind, pairs: &[Pair<'_>]) -> Self {
         let footprint = |target| Footprint::of_call(plan, target, kind);
         let action = footprint(step.action);
-        let undo = step.compensation.map(footprint).unwrap_or_default();
+        let undo = step.compensation.map_or_default(footprint);
         let action_coordinators = coordinators(plan, &action);
         let mut undo_coordinators = coordinators(plan, &undo);
         undo_coordinators.retain(|node| !action_coordinators.contains(node));

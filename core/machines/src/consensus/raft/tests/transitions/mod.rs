@@ -336,7 +336,7 @@ fn a_stale_rejection_causes_no_retransmission() {
     let mut probing_leader = leader(1, &[1; 5]);
     assert_eq!(batch_starts(&step(&mut probing_leader, rejection(5, 3))), [2]);
     let duplicate_resends = batch_starts(&step(&mut probing_leader, rejection(5, 3)));
-    assert!(duplicate_resends.is_empty());
+    assert_eq!(duplicate_resends, [] as [u64; 0]);
     let mut matched_leader = leader(1, &[1; 5]);
     let match_reply = received_from(1, append_reply(2, Appended::Matched { index: 3 }));
     step(&mut matched_leader, match_reply);
@@ -377,12 +377,12 @@ fn entries_are_batched_while_the_pipeline_is_full() {
         sent_messages(out).iter().map(size).collect()
     };
     let matched = |index| received_from(1, append_reply(1, Appended::Matched { index }));
-    assert!(sizes(&step(&mut replica, matched(1))).is_empty());
+    assert_eq!(sizes(&step(&mut replica, matched(1))), [] as [usize; 0]);
     let batches = (2..=5).map(|request| sizes(&step(&mut replica, write_request(request))));
     assert_eq!(batches.collect::<Vec<_>>(), [vec![1], vec![], vec![], vec![]]);
     assert_eq!(sizes(&step(&mut replica, matched(2))), [3]);
     // Heartbeats are still sent. The heartbeat to replica 2 carries all entries that it has not acknowledged.
     let heartbeat = step(&mut replica, Input::Timer(Timer::Heartbeat));
     assert_eq!(sizes(&heartbeat), [0, 5]);
-    assert!(sizes(&step(&mut replica, matched(5))).is_empty());
+    assert_eq!(sizes(&step(&mut replica, matched(5))), [] as [usize; 0]);
 }
