@@ -53,7 +53,7 @@ const METHODS = { buildModel, grade, findFixes, findChanges, drawPicture, load, 
 export function start() {
   self.onmessage = ({ data }) => {
     try {
-      postMessage({ response: METHODS[/** @type {keyof METHODS} */ (data.method)](data) });
+      postMessage({ response: METHODS[/** @type {keyof typeof METHODS} */ (data.method)](data) });
     } catch (reason) {
       const crashed = "The browser ran out of memory or met an internal error. Use the command line instead.";
       postMessage({ error: reason instanceof WebAssembly.RuntimeError ? crashed : String(reason) });

@@ -8,7 +8,7 @@ import { ROOT_CONTEXT, SpanKind, SpanStatusCode, defaultTextMapGetter, defaultTe
 import { ExportResultCode, W3CTraceContextPropagator } from "@opentelemetry/core";
 import { JsonTraceSerializer } from "@opentelemetry/otlp-transformer";
 import { resourceFromAttributes } from "@opentelemetry/resources";
-import { BasicTracerProvider, BatchSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { BatchSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { exponential } from "./load.mjs";
 import { HOST } from "./processes.mjs";
 
@@ -21,9 +21,9 @@ const exporter = {
   },
   shutdown: async () => {},
 };
-const tracer = new BasicTracerProvider({
+const tracer = new TracerProvider({
   resource: resourceFromAttributes({ "service.name": name, "service.instance.id": `${name}-${replica}` }),
-  spanProcessors: [new BatchSpanProcessor(exporter, { scheduledDelayMillis: 500 })],
+  spanProcessors: [new BatchSpanProcessor({ exporter, scheduledDelayMillis: 500 })],
 }).getTracer("chain");
 const propagator = new W3CTraceContextPropagator();
 

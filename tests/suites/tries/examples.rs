@@ -10,8 +10,11 @@ use std::sync::Arc;
 use netsplit_analysis::diagnosis::measure_causes;
 use netsplit_base::time::Instant;
 use netsplit_labs::link::Link;
+use netsplit_labs::link::Link;
 use netsplit_labs::presets;
 use netsplit_labs::subject::Subject;
+use netsplit_picture::stage::Stage;
+use netsplit_picture::stage::panel::run_link;
 use netsplit_replay::figures::continuity::{Continuity, Gesture};
 use netsplit_replay::figures::drawing::{Drawing, Style};
 use netsplit_replay::figures::episode::FinalState;
@@ -23,6 +26,7 @@ use netsplit_scenario::editing::apply;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use netsplit_session::finding::{Finder, Finding, FindingOptions};
+use netsplit_session::screen::lesson::Venue;
 use netsplit_session::session::curves::coarse_scale;
 use netsplit_session::session::simple_view::all_controls;
 use netsplit_session::session::{Design, OpenedLink};
@@ -297,5 +301,15 @@ fn the_timeline_of_retries_keeps_its_requests() {
         assert!(before.partner.is_some() && moved.drawing().partner == before.partner, "{control}");
         assert_eq!(moved.drawing().lanes.len(), before.lanes.len(), "{control}");
         assert_ne!(moved.drawing().lanes, before.lanes, "{control}");
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_step_about_sagas_charts_its_own_number() {
+    for (step, title) in [(4, "Stuck sagas"), (5, "Stuck sagas"), (7, "p99 saga duration")] {
+        let link = Link::open(&format!("lab=saga-orchestration&step={step}"), "");
+        let stage = Stage::of(&link, Venue::Lesson, &run_link).unwrap();
+        assert_eq!(stage.screen().plot.as_ref().unwrap().title, title);
     }
 }

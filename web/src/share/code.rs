@@ -58,17 +58,6 @@ pub(super) fn Code(props: &CodeProps) -> Html {
     let heights = use_memo((url.clone(), format), |_| {
         props.is_embed.then(|| preview_heights(format, &view, state))
     });
-    let dropdown =
-        |label, chosen: &str, options: &[(&str, &str)], choice: UseStateSetter<String>| {
-            let options =
-                options.iter().map(|(value, name)| ((*value).to_owned(), (*name).to_owned()));
-            labelled_dropdown(
-                label,
-                chosen,
-                options.collect(),
-                &Callback::from(move |value| choice.set(value)),
-            )
-        };
     let format_names: Vec<_> =
         formats.iter().map(|format| (format.label(), format.label())).collect();
     let set_title = title.setter();
@@ -100,6 +89,21 @@ pub(super) fn Code(props: &CodeProps) -> Html {
             if let Some(heights) = *heights { <Preview {url} {heights} /> }
         </>
     }
+}
+
+fn dropdown(
+    label: &'static str,
+    chosen: &str,
+    options: &[(&str, &str)],
+    choice: UseStateSetter<String>,
+) -> Html {
+    let options = options.iter().map(|(value, name)| ((*value).to_owned(), (*name).to_owned()));
+    labelled_dropdown(
+        label,
+        chosen,
+        options.collect(),
+        &Callback::from(move |value| choice.set(value)),
+    )
 }
 
 fn copy_callback(text: &str) -> Callback<(), String> {

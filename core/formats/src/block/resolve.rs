@@ -46,12 +46,7 @@ pub(super) fn resolve(
     adjust(&mut document, keys.seed.unwrap_or(DEFAULT_SEED));
     inherit_lab(&original, &mut document);
     if let Some(steps) = &listed_steps {
-        document.set("story.tries", steps.iter().map(to_story_step).collect())?;
-        if keys.lab.is_some() {
-            // Drop the lab's introduction, because it refers to the lab's own steps and default settings.
-            document.set("question", Value::Null)?;
-            document.set("story.claim", "".into())?;
-        }
+        replace_steps(&mut document, steps, keys)?;
     }
     let scenario = document.scenario()?;
     let shows_steps =
@@ -100,6 +95,16 @@ pub(super) fn resolve(
         steps: steps.len(),
         cases,
     })
+}
+
+fn replace_steps(document: &mut Document, steps: &[Step], keys: &Keys) -> Result<(), Issues> {
+    document.set("story.tries", steps.iter().map(to_story_step).collect())?;
+    if keys.lab.is_some() {
+        // Drop the lab's introduction, because it refers to the lab's own steps and default settings.
+        document.set("question", Value::Null)?;
+        document.set("story.claim", "".into())?;
+    }
+    Ok(())
 }
 
 /// If the scenario names no key metrics, makes a metric from the block's expectations the key metric.

@@ -165,14 +165,14 @@ fn show_rate(
 }
 
 #[test]
-fn a_move_takes_at_most_fifteen_simulations_and_keeps_its_sentence() {
+fn a_move_takes_at_most_fourteen_simulations_and_keeps_its_sentence() {
     let mut session = Session::new();
     show_rate(&mut session, 1, None, 10);
     for (run, before, rate) in [(2, 10, 30), (3, 30, 5)] {
         let (finding, [until_finding, total]) = show_rate(&mut session, run, Some(before), rate);
-        // The run, its traced rerun, seven more seeds and three runs for the trigger; then three neighbouring positions.
-        assert!(until_finding <= 12, "{until_finding}");
-        assert_eq!(total, 15, "{until_finding} until the finding");
+        // The run, its traced rerun, seven more seeds and two runs without the fault; then three neighbouring positions.
+        assert!(until_finding <= 11, "{until_finding}");
+        assert_eq!(total, 14);
         let [before, after] = [before, rate].map(|rate| lab_with_rate(&format!("{rate}/s")));
         let fresh_run = runner::run(&after, 1).unwrap();
         let brief =
