@@ -1,7 +1,7 @@
 // Everything can be added, edited and taken away where it is shown.
 
 import assert from "node:assert/strict";
-import { LAB, afterRun, alert, button, control, inspect, inspector, metrics, selectNode, slider, violations } from "../page.mjs";
+import { LAB, afterRun, alert, button, control, inspect, inspector, metrics, selectNode, settled, slider, violations } from "../page.mjs";
 
 const part = (page, path) => page.locator(`[data-part="${path}"]`);
 const offer = (page, path) => page.locator(`[data-add="${path}"]`);
@@ -72,6 +72,8 @@ export const tests = {
     await area.fill("*&%{");
     await button(page, "Apply to this call").click();
     await inspector(page).locator(".refusal").waitFor();
+    await settled(page);
+    await page.locator(".outdated").waitFor({ state: "detached" });
     assert.deepEqual(await violations(page), []);
   },
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import ghost from "@tryghost/kg-markdown-html-renderer";
+import * as ghost from "@tryghost/kg-markdown-html-renderer";
 import { BASE, EXAMPLE, GENERATORS, build, execute } from "../generators/recipes.mjs";
 import { FULL, RESULTS, Skipped, host } from "../harness.mjs";
 import { afterRun, metrics, slider, typed, violations } from "../page.mjs";

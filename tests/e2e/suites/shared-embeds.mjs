@@ -9,7 +9,8 @@ import { closeShare, shareAs } from "../share.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 } };
 const COLUMN = { viewport: { width: 752, height: 900 } };
-const SITE_HOST = HOSTS["a site without CORS"];
+const { types, ...site } = HOSTS["a site without CORS"];
+const SITE_HOST = { ...site, types: { ...types, ".wasm": "application/wasm" } };
 const PARCELS = new URL("../../../static/examples/parcels.yaml", import.meta.url).pathname;
 
 const designLink = async () => (await execute(".", "netsplit", "link", PARCELS)).trim();

@@ -26,7 +26,7 @@ const LINK = `#s1=${deflateRawSync(JSON.stringify(DESIGN)).toString("base64url")
 
 /** Waits until every cell has its result. @param {Page} page */
 async function reviewed(page) {
-  await shows(page.locator(".because:not(.is-pending)"), /If Ratings hangs/);
+  await shows(page.locator(".because:not(.is-pending)"), /If Ratings service hangs/);
   await shows(page.locator(".c-survey"), /a failure to watch it/);
   return page;
 }

@@ -65,8 +65,8 @@ declare! {
         height: Option<u32> = None, in 1.0..=10_000.0;
         /// The height on a phone in pixels, into which the figure is fitted.
         phone_height: Option<u32> = None, in 1.0..=10_000.0;
-        /// The packed picture that the element shows until the engine runs.
-        poster: Option<String> = None;
+        /// The packed picture that the element shows until the engine runs. It is longer than any other text may be.
+        poster: Value = Value::Null;
         /// The maximum height in pixels.
         max_height: Option<u32> = None, in 200.0..=10_000.0;
         /// The parts to leave out.

@@ -188,3 +188,10 @@ fn a_compared_design_may_have_its_own_scenario_and_seed() {
     let errors = invalid.resolve(netsplit_labs::presets::first().text, &[]).unwrap_err();
     assert!(errors[0].message.contains("expected an integer from 0"), "{errors:?}");
 }
+
+#[test]
+fn a_block_may_hold_a_long_poster() {
+    let text = format!("lab: start\nphone_height: 900\nposter: {}", "7V1t-_".repeat(3000));
+    let block = Block::parse(&text).unwrap().resolve(presets::first().text, &[]).unwrap();
+    assert_eq!(block.phone_height, Some(900));
+}
