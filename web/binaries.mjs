@@ -29,7 +29,8 @@ const FEATURES = ["bulk-memory", "nontrapping-float-to-int", "sign-ext", "mutabl
 // Sorting functions by name puts similar code within the 32 KB window of gzip; inlining and merging would make it dissimilar.
 // Runs of zeros compress better than the extra data segments that memory packing creates.
 const SKIPPED_PASSES = ["reorder-functions", "inlining-optimizing", "merge-similar-functions", "memory-packing"];
-const SHRINK = ["-Oz", ...SKIPPED_PASSES.map((name) => `--skip-pass=${name}`), "--reorder-functions-by-name", ...FEATURES];
+// The lowest addresses are the far end of the stack, so small offsets may be folded into loads and stores.
+const SHRINK = ["--low-memory-unused", "-Oz", ...SKIPPED_PASSES.map((name) => `--skip-pass=${name}`), "--reorder-functions-by-name", ...FEATURES];
 
 // The Stack IR flags keep the instruction sequences that the first pass chose.
 const REORDER = ["--reorder-functions-by-name", "--generate-stack-ir", "--optimize-stack-ir", "--shrink-level=2", ...FEATURES];

@@ -130,8 +130,14 @@ pub fn has_byte_order_mark(bytes: &[u8]) -> bool {
 }
 
 /// Decodes the first bytes of any file, for recognising its format. Invalid bytes become replacement characters.
+///
+/// The page calls this, and `encoding_rs` would add the tables of all its encodings to the first download: 0.15 MB with gzip.
 pub(crate) fn lossy_text(head: &[u8]) -> String {
-    UTF_8.decode(head).0.into_owned()
+    match head {
+        [0xFF, 0xFE, text @ ..] => String::from_utf16le_lossy(text),
+        [0xFE, 0xFF, text @ ..] => String::from_utf16be_lossy(text),
+        [0xEF, 0xBB, 0xBF, text @ ..] | text => String::from_utf8_lossy(text).into_owned(),
+    }
 }
 
 /// Decoded text, and the position of its end in the file.
