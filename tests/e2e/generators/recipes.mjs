@@ -102,7 +102,8 @@ export const GENERATORS = {
     output: "dist",
     usesNode: true,
     files: ({ home, post, scenario }) => ({
-      "package.json": '{ "type": "module" }',
+      // Astro bundles only the integrations that are listed as dependencies.
+      "package.json": '{ "type": "module", "dependencies": { "astro": "*", "@astrojs/starlight": "*" } }',
       "src/content.config.js": `import { docsLoader } from "@astrojs/starlight/loaders";
 import { docsSchema } from "@astrojs/starlight/schema";
 import { defineCollection } from "astro:content";

@@ -10,7 +10,6 @@ use std::sync::Arc;
 use netsplit_analysis::diagnosis::measure_causes;
 use netsplit_base::time::Instant;
 use netsplit_labs::link::Link;
-use netsplit_labs::link::Link;
 use netsplit_labs::presets;
 use netsplit_labs::subject::Subject;
 use netsplit_picture::stage::Stage;
