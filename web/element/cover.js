@@ -5,7 +5,7 @@ import { showPosterAs } from "../../static/poster-fragment.js";
 export const COVER_STYLE = `.cover{position:absolute;inset:0;display:flex;flex-direction:column;gap:6px;padding:8px 14px;box-sizing:border-box;overflow:hidden;
 border:1px solid light-dark(#dcd8cf,#333b46);background:light-dark(#fffffe,#161a20);color:light-dark(#1b1f26,#e9ebee);font:13px/18px system-ui,sans-serif;text-align:left}
 .cover>b{font-size:15px;font-weight:620}.cover>p{margin:0;font-size:14px}.cover>p:empty{display:none}.cover>div{flex:1;min-height:0;margin-inline:-10px}
-.cover img{display:block;width:100%;height:100%;object-fit:contain}.cover>span{text-align:center;color:light-dark(#4b535f,#b1b9c4)}
+.cover img{display:block;width:100%;height:100%;object-fit:contain;object-position:top}.cover>span{text-align:center;color:light-dark(#4b535f,#b1b9c4)}
 .cover:not(:has(img))>div{flex:.8}.cover:not(:has(img))>span{flex:1;font-size:15px}.cover>i{display:none}
 .cover.final{position:static;margin-bottom:6px}.cover.final>span{display:none}.cover.final img{height:auto;max-height:580px}
 @media print{.cover:not([hidden]){position:static;color-scheme:light!important;break-inside:avoid}.cover:not([hidden])~iframe,.cover>span{display:none}

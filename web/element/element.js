@@ -166,12 +166,13 @@ class NetsplitLab extends HTMLElement {
     if (this.#authored.image !== image) this.#authored = { image, key };
     if (key === this.#covered || this.#cover.element.hidden) return this.#reserveHeight();
     this.#covered = key;
-    this.#layout = peek(content.source ?? "").layout;
+    const compared = content.url.searchParams.has("baseline") && { designs: 2 };
+    this.#layout = { ...peek(content.source ?? "").layout, ...compared };
     this.#cover.fill("");
     this.#reserveHeight();
     const { title, layout, steps, poster, statement } = await preview(content, setup);
     if (key !== this.#covered) return;
-    this.#layout = layout;
+    this.#layout = { ...layout, ...compared };
     this.#steps.replaceChildren(...steps.map((text) => create("li", { textContent: withoutMarks(text) })));
     const { hide } = { ...layout, ...readLayout(this) };
     const hasTitle = !hide?.includes("title");
@@ -185,8 +186,7 @@ class NetsplitLab extends HTMLElement {
   #reserveHeight() {
     if (this.#hasOwnHeight) return;
     const view = this.getAttribute("view") ?? this.#layout.view;
-    const designs = this.hasAttribute("baseline") ? 2 : this.#layout.designs;
-    this.#frame.style.height = `${reservedHeight({ ...this.#layout, view, designs, ...readLayout(this) }, this.clientWidth)}px`;
+    this.#frame.style.height = `${reservedHeight({ ...this.#layout, view, ...readLayout(this) }, this.clientWidth)}px`;
   }
 
   #uncover() {

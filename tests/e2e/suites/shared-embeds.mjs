@@ -56,7 +56,7 @@ async function keepsItsHeight(world, options) {
       assert.equal(await frame.locator(".in-part").count(), 0, "the design is whole");
       assert.ok((await boxOf(frame.locator(".c-course"))).height >= 80);
       const [number, slider] = [await boxOf(frame.locator("[data-metric]")), await boxOf(frame.locator("[data-control]"))];
-      assert.ok(options !== PHONE || slider.y + slider.height - number.y < 600, "the numbers and the slider are on one screen");
+      assert.ok(slider.y + slider.height - number.y < (options === PHONE ? 600 : 850), "the numbers and the slider are on one screen");
     }
   })(world);
 }
@@ -89,6 +89,19 @@ export const tests = {
 
   "a design's embed keeps its height in a text column": (world) => keepsItsHeight(world, COLUMN),
   "a design's embed keeps its height on a phone, with its sliders below its numbers": (world) => keepsItsHeight(world, PHONE),
+
+  "a comparison's embed keeps its height in a text column": async (world) => {
+    const { element } = await codesOf(world, "?lab=circuit-breaker&fallback=static&baseline=");
+    const { held, release } = gate();
+    await onPost({ body: element, held, options: COLUMN }, async (page) => {
+      await assertPoster(lab(page).locator(".cover img"), /^data:image\/svg/);
+      const { height } = await boxOf(lab(page));
+      release();
+      await started(lab(page));
+      await inside(lab(page)).locator(".c-race svg").first().waitFor();
+      assert.equal((await boxOf(lab(page))).height, height);
+    })(world);
+  },
 
   "the chart of a lab's embed has 80 pixels and a time axis": async (world) => {
     const { iframe } = await codesOf(world, "?lab=start&intro=0");
