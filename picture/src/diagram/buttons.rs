@@ -28,11 +28,7 @@ impl Buttons<'_> {
                 let nodes = wire.id.split("->").filter_map(|end| end.split('/').next());
                 nodes.eq(route.name.split("->"))
             });
-            let label = words::describe_route(
-                topology,
-                route,
-                &frame.routes.get(index).cloned().unwrap_or_default(),
-            );
+            let label = words::describe_route(topology, route, frame.routes.get(index));
             self.button(
                 ("data-call", route.name.clone()),
                 &Selected::Route(route.name.clone()),
@@ -56,11 +52,7 @@ impl Buttons<'_> {
             let node = topology.nodes.iter().find(|node| node.name == chip.node())?;
             let mut processes = topology.processes.iter().enumerate().skip(node.first as usize);
             let (index, _) = processes.find(|(_, process)| process.name == chip.id)?;
-            let label = words::describe_process(
-                topology,
-                index,
-                &frame.processes.get(index).cloned().unwrap_or_default(),
-            );
+            let label = words::describe_process(topology, index, frame.processes.get(index));
             self.button(
                 ("data-process", index.to_string()),
                 &Selected::Process(index as u32),

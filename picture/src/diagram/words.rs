@@ -39,6 +39,8 @@ pub(super) fn describe_nodes(topology: &Topology, frame: &Frame) -> Vec<String> 
 fn describe_node(topology: &Topology, frame: &Frame, index: usize, has_zones: bool) -> String {
     let node = &topology.nodes[index];
     let states = frame.processes.iter().skip(node.first as usize).take(node.members() as usize);
+    // The map of weak points shows no moment of a run.
+    let has_states = !frame.processes.is_empty();
     let absent = states.clone().filter(|state| state.status == Status::Absent).count();
     let count = node.members() as usize - absent;
     let running = states.clone().filter(|state| state.status == Status::Up);
@@ -57,7 +59,7 @@ fn describe_node(topology: &Topology, frame: &Frame, index: usize, has_zones: bo
     ));
     let queued: u64 = states.map(|state| u64::from(state.queued)).sum();
     parts.extend((queued > 0).then(|| format!("{queued} waiting")));
-    parts.extend((up < count).then(|| format!("{up} of {count} up")));
+    parts.extend((has_states && up < count).then(|| format!("{up} of {count} up")));
     if has_zones {
         parts.extend(zones_text(topology, node));
     }
@@ -76,8 +78,13 @@ fn zones_text(topology: &Topology, node: &NodeShape) -> Option<String> {
     (!zones.is_empty()).then(|| format!("in {}", zones.join(" and ")))
 }
 
-pub(super) fn describe_process(topology: &Topology, index: usize, state: &ProcessFrame) -> String {
+pub(super) fn describe_process(
+    topology: &Topology,
+    index: usize,
+    state: Option<&ProcessFrame>,
+) -> String {
     let process = &topology.processes[index];
+    let Some(state) = state else { return name(&process.label) };
     let mut parts = vec![name(&process.label), name(state.status.word())];
     parts.extend(
         ratio_text(state.utilisation, "busy")
@@ -93,10 +100,12 @@ pub(super) fn describe_process(topology: &Topology, index: usize, state: &Proces
 pub(super) fn describe_route(
     topology: &Topology,
     route: &RouteShape,
-    state: &RouteFrame,
+    state: Option<&RouteFrame>,
 ) -> String {
     let [from, to] = [route.from, route.to].map(|node| node_name(topology, node as usize));
-    let mut parts = vec![format!("{from} calls {to}"), Unit::PerSecond.print(state.rate)];
+    let call = format!("{from} calls {to}");
+    let Some(state) = state else { return call };
+    let mut parts = vec![call, Unit::PerSecond.print(state.rate)];
     parts.extend(ratio_text(state.failed, "of attempts failed"));
     parts.extend(ratio_text(state.cut, "of links partitioned"));
     parts.extend(state.mark.as_ref().map(|mark| name(&mark.says)));

@@ -39,6 +39,9 @@ export const tests = {
     const report = execFileSync("netsplit", ["report", LINK, "--fixes", "0", "--json"], { env, encoding: "utf8" });
     const expected = JSON.parse(report).cells;
     assert.equal(await cells(page).count(), expected.length);
+    const spoken = await page.locator(".c-pane").first().ariaSnapshot();
+    assert.match(spoken, /API, service, 1 replica/);
+    assert.doesNotMatch(spoken, /0 of 1 up|\b0\/s/, "the map shows no moment of a run");
     for (const { part, failure, words } of expected) {
       const name = (await cells(page, `${part}:${failure}`).textContent()) ?? "";
       assert.ok(name.replaceAll("\u00a0", " ").includes(words || "no harm"), `${name} instead of ${words}`);

@@ -154,15 +154,21 @@ impl WeakPoints {
         Some(sentence![self.cell(index)?.statement.clone().stop(), cause].stop())
     }
 
-    /// The mark on the load slider, which may be that of an earlier design.
+    /// The mark on the load slider, which stays where it was for an earlier design until the limit is known.
     pub fn load_limit(&self) -> Option<LoadLimit> {
         let limit = self.known_load()?;
-        let fills = limit.fills.as_ref().map(|resource| format!(". Limit: {}", resource.clause()));
+        if self.load.is_none() {
+            let label = "Finding the limit\u{2026}".to_owned();
+            return Some(LoadLimit { breaks: limit.breaks, text: label.clone(), label });
+        }
+        let omits_faults = self.design.as_ref().is_some_and(|design| design.omits_faults);
         let label = match (limit.holds, limit.breaks) {
+            (Some(holds), _) if omits_faults => format!("Holds up to {holds}\u{d7} without faults"),
             (Some(holds), _) => format!("Holds up to {holds}\u{d7}"),
             (None, Some(breaks)) => format!("Fails at {breaks}\u{d7}"),
             (None, None) => "The limit is unknown".to_owned(),
         };
+        let fills = limit.fills.as_ref().map(|resource| format!(". Limit: {}", resource.clause()));
         let label = label + &fills.unwrap_or_default();
         Some(LoadLimit { breaks: limit.breaks, label, text: limit.text.to_string() })
     }

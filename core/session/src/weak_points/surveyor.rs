@@ -12,6 +12,7 @@ use netsplit_replay::figures::tags::Tag;
 use netsplit_scenario::assumptions::raised_sliders;
 use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::part_slider::fault_values;
 use serde::{Deserialize, Serialize};
 
 use super::{SurveyKey, assignments};
@@ -74,6 +75,8 @@ pub struct TestedDesign {
     pub(super) incidents: Vec<Incident>,
     /// The number of events in one run.
     pub(super) events: u64,
+    /// Whether the author's design has faults that the tests leave out.
+    pub(super) omits_faults: bool,
 }
 
 /// Keeps the run without failures between jobs.
@@ -149,6 +152,8 @@ fn tested_design(key: &SurveyKey, survey: &Survey) -> Result<TestedDesign, Issue
         changes,
         incidents: survey.incidents().to_vec(),
         events: survey.calm().events,
+        omits_faults: fault_values(&key.scenario.parse()?).len()
+            > fault_values(survey.design()).len(),
     })
 }
 

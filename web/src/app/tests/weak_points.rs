@@ -96,6 +96,19 @@ fn after_a_change_the_old_cells_are_dimmed_and_the_worst_runs_first() {
 }
 
 #[test]
+fn the_load_limit_is_stated_only_for_the_design_that_was_tested() {
+    let label = |state: &State| state.weak_points.shown().unwrap().load_limit().unwrap().label;
+    let opened = visit_calm("");
+    assert!(label(&opened).starts_with("Holds up to") && !label(&opened).contains("faults"));
+    let dragged = opened.after(set_control("global.latency", "5ms", true));
+    assert_eq!(label(&dragged), "Finding the limit\u{2026}");
+    let mut design = calm_design();
+    design["faults"] = json!([{ "fault": "crash", "target": "api", "at": "5s", "lasts": "5s" }]);
+    let with_incident = visit(&format!("?figure=weak-points#s1={}", pack(&design)));
+    assert!(label(&with_incident).contains("\u{d7} without faults"));
+}
+
+#[test]
 fn a_ticked_change_alters_the_cells_and_only_apply_alters_the_design() {
     let opened = visit_calm("");
     let ticked = with_timeout(&opened);
