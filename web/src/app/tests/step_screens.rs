@@ -95,7 +95,7 @@ fn every_step_has_its_own_question_checks_and_chart() {
 
 #[test]
 fn the_figure_draws_the_read_that_the_evidence_names() {
-    let labs = presets::all().filter(|lab| lab.text.contains("\"linearizable\""));
+    let labs = presets::all().iter().filter(|lab| lab.text.contains("\"linearizable\""));
     let mut states = labs.map(|lab| {
         let target = StepTarget::Verdict("linearizable".to_owned());
         settle(visit(&format!("?lab={}&intro=0", lab.id)).after(Action::Show(target)))
