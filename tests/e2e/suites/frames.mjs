@@ -27,22 +27,25 @@ function watchFrames(track, frames) {
       touched.clear();
       if (++counts.frames < frames) return;
       observer.disconnect();
+      console.timeStamp("watch");
       resolve({ ...counts, renders: counts.renders + globalThis.renderCount() });
     });
+    console.timeStamp("watch");
     observer.observe(document.body, { subtree: true, childList: true, attributes: true });
   });
 }
 
-/** The number of elements whose style Chromium computes during `work`. */
+/** The number of elements whose style Chromium computes while `work` watches frames. Playback goes on before and after that, for longer on a busy machine. */
 async function restyledDuring(page, work) {
   const tools = await page.context().newCDPSession(page);
   const events = [];
-  tools.on("Tracing.dataCollected", ({ value }) => events.push(...value.filter(({ name }) => name === "UpdateLayoutTree")));
+  tools.on("Tracing.dataCollected", ({ value }) => events.push(...value.filter(({ name }) => ["UpdateLayoutTree", "TimeStamp"].includes(name))));
   const { frameTree } = await tools.send("Page.getFrameTree");
   await tools.send("Tracing.start", { traceConfig: { includedCategories: ["devtools.timeline"] } });
   await work();
   await Promise.all([new Promise((resolve) => tools.once("Tracing.tracingComplete", resolve)), tools.send("Tracing.end")]);
-  const own = events.filter(({ args }) => args.beginData?.frame === frameTree.frame.id);
+  const marks = events.filter(({ args }) => args.data?.message === "watch" && args.data.frame === frameTree.frame.id).map(({ ts }) => ts);
+  const own = events.filter(({ args, ts }) => args.beginData?.frame === frameTree.frame.id && ts >= Math.min(...marks) && ts <= Math.max(...marks));
   assert.ok(own.length > 0, "the trace has style events");
   return own.reduce((sum, { args }) => sum + (args.elementCount ?? 0), 0);
 }
