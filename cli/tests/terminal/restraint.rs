@@ -104,7 +104,8 @@ fn a_standby_that_only_helps_is_no_fix_in_any_format() {
         run_with_stdin(&arguments, text.as_bytes()).json()["summary"]["availability"].as_f64();
     // The outage takes 8 s of the run, and a failover about 1 s.
     assert!(availability.is_some_and(|ratio| (0.8..0.99).contains(&ratio)), "{availability:?}");
-    for format in [&[][..], &["--markdown", "-"], &["--junit", "-"]] {
+    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/mitigation-report");
+    for format in [&[][..], &["--markdown", file], &["--junit", file]] {
         let report = run_with_stdin(&[&["run", "-"], format].concat(), text.as_bytes()).stdout;
         assert!(report.contains("What helps most") && report.contains("leader:db"), "{report}");
     }
