@@ -38,6 +38,7 @@ pub struct Poster {
     stage: Stage,
     times: Times,
     has_captions: bool,
+    has_chart: bool,
     /// The text above the figure; empty if the poster leaves it out.
     statement: String,
     /// The number of sliders that the block lists.
@@ -60,26 +61,27 @@ impl Poster {
         } else {
             stage.still()
         };
-        let hides_statement = block.hide.iter().any(|part| part == EmbedPart::Sentence.word());
-        Ok(Self::new(stage, times, link, hides_statement))
+        let hidden: Vec<_> = block.hide.iter().filter_map(|word| EmbedPart::named(word)).collect();
+        Ok(Self::new(stage, times, link, &hidden))
     }
 
-    /// The poster of an embed's link for a text column, as SVG. It does not move, so it is small enough to travel in the embed's code.
+    /// The poster of an embed's link for a text column and for a phone, as SVG. It does not move, so it is small enough to travel in the embed's code.
     ///
     /// # Errors
     /// If a design cannot be planned, or a run has no picture.
-    pub fn still(link: &Link, runner: Runner<'_>) -> Result<String, Issues> {
+    pub fn still(link: &Link, runner: Runner<'_>) -> Result<[String; 2], Issues> {
         let stage = Stage::of(link, Venue::Lesson, runner)?;
         let times = stage.still();
-        let hides_statement = View::read(&link.view).hidden.contains(&EmbedPart::Sentence);
-        Ok(Self::new(stage, times, link, hides_statement).draw_wide()?.0)
+        let hidden = View::read(&link.view).hidden;
+        Ok(Self::new(stage, times, link, &hidden).files()?.map(|(_, svg)| svg))
     }
 
-    fn new(stage: Stage, times: Times, link: &Link, hides_statement: bool) -> Self {
-        let statement =
-            if hides_statement { String::new() } else { stage.linked.screen.statement.text() };
+    fn new(stage: Stage, times: Times, link: &Link, hidden: &[EmbedPart]) -> Self {
+        let [has_statement, has_chart] =
+            [EmbedPart::Sentence, EmbedPart::Timeline].map(|part| !hidden.contains(&part));
+        let statement = if has_statement { stage.screen().statement.text() } else { String::new() };
         let slider_count = View::read(&link.view).controls.map_or(0, |names| names.len());
-        Self { stage, times, has_captions: true, statement, slider_count }
+        Self { stage, times, has_captions: true, has_chart, statement, slider_count }
     }
 
     /// What the poster shows.
@@ -121,17 +123,12 @@ impl Poster {
     /// # Errors
     /// As [`Self::files`].
     pub fn files_and_heights(&self) -> Result<([File; 2], [usize; 2]), Issue> {
-        let (wide, wide_height) = self.draw_wide()?;
-        let phone = &EmbedLayout::PHONE;
+        let (column, phone) = (&EmbedLayout::COLUMN, &EmbedLayout::PHONE);
+        // Each side of a race is as wide as a phone.
+        let (side, columns) = if self.stage.is_race() { (phone, 2) } else { (column, 1) };
+        let (wide, wide_height) = self.draw(side.figure_size, columns, column)?;
         let (narrow, narrow_height) = self.draw(phone.figure_size, 1, phone)?;
         Ok(([(".svg", wide), (".narrow.svg", narrow)], [wide_height, narrow_height]))
-    }
-
-    /// Each side of a race is as wide as a phone.
-    fn draw_wide(&self) -> Result<(String, usize), Issue> {
-        let (side, columns) =
-            if self.stage.is_race() { (EmbedLayout::PHONE, 2) } else { (EmbedLayout::COLUMN, 1) };
-        self.draw(side.figure_size, columns, &EmbedLayout::COLUMN)
     }
 
     /// The SVG text, and the extra height of the embed.
@@ -157,14 +154,16 @@ impl Poster {
             None if tallest > cell.1 => layout.extra_height(0, 0, tallest),
             None => 0,
         };
+        // An own design's embed grows with its figure, so its poster does too.
+        let is_own = self.screen().scorecard.is_some();
         let composition = Composition {
             label: figures[0][times.still].label.clone(),
             heading,
             sides: captions.into_iter().zip(figures).collect(),
-            chart: Vec::new(),
+            chart: if self.has_chart { stage.chart(cell.0, times) } else { Vec::new() },
             footer: Band::default(),
             columns,
-            cell,
+            cell: (cell.0, if is_own { tallest } else { cell.1 }),
             max_scale: MAX_SCALE,
             still: times.still,
         };

@@ -128,7 +128,7 @@ impl Stage {
     }
 
     /// The frames of an own design's chart, unless the link asks for another in place of the figure.
-    fn chart(&self, width: f64, times: &Times) -> Vec<Scene> {
+    pub(crate) fn chart(&self, width: f64, times: &Times) -> Vec<Scene> {
         let plot = self.linked.screen.scorecard.as_ref().and_then(|card| card.plot.as_ref());
         let runs = (&self.panels[0].run.summary, self.linked.earlier.as_ref());
         plot.filter(|_| self.view.pictures != Pictures::Charts && self.linked.weak_points.is_none())

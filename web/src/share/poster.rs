@@ -20,7 +20,8 @@ pub(super) enum Poster {
     /// The embed needs none, or its author wants none.
     Omitted,
     Pending,
-    Svg(Rc<str>),
+    /// For a text column and for a phone.
+    Svg(Rc<[String]>),
     /// With the reason.
     Failed(String),
 }
@@ -28,8 +29,10 @@ pub(super) enum Poster {
 impl Poster {
     /// The poster as one word. It holds the block or link that it shows, so that it is not used after an edit.
     pub(super) fn packed(&self, subject: &str) -> Option<String> {
-        let Self::Svg(svg) = self else { return None };
-        Some(pack(&json!({ "e": ENGINE, "of": subject, "svg": &**svg })))
+        let Self::Svg(files) = self else { return None };
+        Some(pack(
+            &json!({ "e": ENGINE, "of": subject, "svg": files.first()?, "narrow": files.last()? }),
+        ))
     }
 }
 
@@ -53,8 +56,7 @@ pub(super) fn use_poster(view: Option<&View>) -> Poster {
         let running = Rc::clone(&client);
         let draw = |link: String| async move {
             let film = job::draw(&running, &link, None, None).await;
-            let poster =
-                film.map_or_else(Poster::Failed, |it| Poster::Svg(it.frames.concat().into()));
+            let poster = film.map_or_else(Poster::Failed, |it| Poster::Svg(it.frames.into()));
             setter.set((link, poster));
         };
         let timer = link.clone().map(draw).map(|it| Timeout::new(PAUSE_MS, || spawn_local(it)));

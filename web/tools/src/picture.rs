@@ -42,7 +42,7 @@ fn draw(
     // A link that does not open falls back to the first lab.
     Issues(link.problems.clone()).or(())?;
     let Some(options) = options else {
-        return Ok(Film { frames: vec![Poster::still(&link, runner)?], ..Film::default() });
+        return Ok(Film { frames: Poster::still(&link, runner)?.into(), ..Film::default() });
     };
     let stage = Stage::of(&link, Venue::Lesson, runner)?;
     let framing = Framing {

@@ -42,7 +42,7 @@ pub enum Motion {
 pub struct Film {
     /// The width and height in pixels.
     pub size: (f64, f64),
-    /// The distinct frames, as SVG files.
+    /// The distinct frames, as SVG files. A poster has one for a text column, and one for a phone.
     pub frames: Vec<String>,
     /// The order of an animation: the index of each frame, and its delay in hundredths of a second.
     pub sequence: Vec<(usize, u16)>,
