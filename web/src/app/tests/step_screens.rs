@@ -66,6 +66,10 @@ fn problem(state: &State) -> Option<&'static str> {
     if is_flat && screen.numbers.iter().any(is_harmed) {
         return Some("the chart is flat while data goes wrong");
     }
+    let labels: Vec<_> = state.shown_controls().into_iter().map(|control| control.label).collect();
+    if state.shown_metrics().iter().any(|metric| labels.contains(&metric.name)) {
+        return Some("a slider has the name of a number");
+    }
     let step = state.settings.current_step()?;
     if step.says.ends_with('?') && heading(state).is_none_or(|(_, text)| text.contains(". ")) {
         return Some("the heading is not the question");
@@ -104,4 +108,15 @@ fn the_figure_draws_the_read_that_the_evidence_names() {
     let evidence = state.panel.evidence().evidence().unwrap();
     let read = state.figure_query("replicas").focus.unwrap().request.unwrap();
     assert!(evidence.says.contains(&format!("read by request #{read} ")), "{}", evidence.says);
+}
+
+#[test]
+fn the_evidence_names_the_version_that_the_figure_draws() {
+    let state = visit("?lab=quorum&intro=0");
+    let checks = checks(state.runs.summary().unwrap());
+    let check = checks.iter().find(|check| check.id == "linearizable").unwrap();
+    let evidence = &check.evidence.unwrap().says;
+    assert!(evidence.contains("the write of value 40 by"), "{evidence}");
+    assert!(evidence.ends_with(" Figures show value 40 as v1."), "{evidence}");
+    assert!(check.says.ends_with(evidence), "{}", check.says);
 }

@@ -66,7 +66,7 @@ impl LeaderFollowerSource {
             segments: vec![Segment::default()],
             histories: vec![vec![ReplicaState::default()]; store.replica_count as usize],
             leaders: Vec::new(),
-            versions: VersionNumbers::new(recording, store),
+            versions: VersionNumbers::new(recording, store.node),
             stale_reads: Vec::new(),
             appends: AppendHistory::new(plan, recording, store.replicas()),
             system: SystemSource::new(plan, recording, Some(store.node as usize), &[]),

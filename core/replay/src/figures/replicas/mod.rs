@@ -13,6 +13,7 @@ mod timestamps;
 
 use netsplit_base::panel::Tone;
 use netsplit_base::status::Status;
+use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::observer::RunSnapshot;
@@ -32,6 +33,9 @@ use netsplit_engine::kernel::Effect;
 
 /// The maximum number of in-flight messages to draw.
 const MAX_MESSAGES: usize = 40;
+
+/// The maximum number of versions that a sentence of evidence names.
+const MAX_NAMED_VERSIONS: usize = 4;
 
 pub(super) const FAMILY: FigureFamily =
     FigureFamily { id_prefix: "replicas", subjects, build_source };
@@ -154,20 +158,52 @@ pub(super) struct VersionRead {
     pub is_stale: bool,
 }
 
+/// True for a replicated store, whose values the figures number as versions.
+fn has_versions(plan: &Plan, node: usize) -> bool {
+    let multi_leader = plan.settings[0].nodes[node].machine_as::<MultiLeaderSettings>();
+    plan.shape.traits[node].is_store
+        && plan.shape.topology.nodes[node].members() > 1
+        && multi_leader.is_none_or(|settings| settings.data == Data::Register)
+}
+
+/// A sentence, with its leading space, that names the versions which the figures show for the values in the evidence about a store.
+pub(crate) fn version_note(
+    evidence: &Evidence,
+    plan: &Plan,
+    recording: &Recording,
+) -> Option<String> {
+    let node = plan.shape.topology.processes[*evidence.processes.first()? as usize].node;
+    if !has_versions(plan, node as usize) {
+        return None;
+    }
+    let versions = operations::VersionNumbers::new(recording, node);
+    let mut names = Vec::new();
+    for call in recording.store_calls.iter().filter(|call| u32::from(call.store) == node) {
+        if names.len() < MAX_NAMED_VERSIONS
+            && call.value > 0
+            && call.kind.mutates()
+            && evidence.requests.contains(&call.request)
+        {
+            let version = versions.version_label(call.key, call.value);
+            names.push(format!("value {} as {version}", call.value));
+            names.dedup();
+        }
+    }
+    (!names.is_empty()).then(|| format!(" Figures show {}.", names.join(", ")))
+}
+
 /// The traced reads of all replicated stores, in the order of their requests.
 pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRead> {
     let mut version_reads = Vec::new();
     for (index, node) in plan.shape.topology.nodes.iter().enumerate() {
-        let multi_leader = plan.settings[0].nodes[index].machine_as::<MultiLeaderSettings>();
-        let has_versions = multi_leader.is_none_or(|settings| settings.data == Data::Register);
-        if plan.shape.traits[index].is_store && node.members() > 1 && has_versions {
+        if has_versions(plan, index) {
             let store = StoreReplicas {
                 node: index as u32,
                 first_process: node.first,
                 replica_count: node.members(),
                 example_duration: Span::ZERO,
             };
-            let versions = operations::VersionNumbers::new(recording, store);
+            let versions = operations::VersionNumbers::new(recording, store.node);
             for read in store.reads(plan, recording) {
                 let call = read.attempt.call;
                 if read.attempt.succeeded {

@@ -101,7 +101,7 @@ impl MultiLeaderSource {
             ),
             store,
             settings,
-            versions: VersionNumbers::new(recording, store),
+            versions: VersionNumbers::new(recording, store.node),
             traffic: Traffic::new(plan, recording, &store.processes(plan)),
             writes: Vec::new(),
             keys: Vec::new(),

@@ -35,10 +35,10 @@ pub(super) struct Read {
 pub(super) struct VersionNumbers(Vec<(u32, u32)>);
 
 impl VersionNumbers {
-    pub(super) fn new(recording: &Recording, store: StoreReplicas) -> Self {
+    pub(super) fn new(recording: &Recording, node: u32) -> Self {
         let mut writes = Vec::new();
         for call in &recording.store_calls {
-            if u32::from(call.store) == store.node && call.kind.mutates() {
+            if u32::from(call.store) == node && call.kind.mutates() {
                 writes.push((call.key, call.value));
             }
         }

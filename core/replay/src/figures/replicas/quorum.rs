@@ -125,7 +125,7 @@ impl QuorumSource {
                 && next.timestamp <= last.timestamp
                 && next.value != 0
         });
-        let versions = VersionNumbers::new(recording, store);
+        let versions = VersionNumbers::new(recording, store.node);
         let mut attempts = operations::replied_attempts(plan, recording, store);
         let mut reads = operations::traced_reads(&attempts, (plan, recording), store);
         attempts.retain(|attempt| attempt.call.kind.mutates());

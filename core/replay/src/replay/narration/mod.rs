@@ -13,6 +13,8 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
+use crate::figures::replicas::version_note;
+
 /// The id of the state timeline that holds the narration (generated descriptions of notable events) in a run's summary.
 pub const ID: &str = "narration";
 
@@ -56,6 +58,7 @@ impl NarratedEvent {
 }
 
 /// Adds the narration (generated descriptions of notable events) to a run's summary. Read it with [`events`] and [`cues`].
+/// The evidence of a history that is not linearizable gets the figures' names for its values.
 pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
     let facts = EvaluationContext::new(plan, recording);
     // The order matters: if several events share an instant, only the one added first is narrated.
@@ -78,6 +81,14 @@ pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
         definition: "The notable events of the run.".to_owned(),
         rows: vec![row("events", events), row("cues", cues)],
     });
+    for verdict in summary.verdicts.iter_mut().filter(|verdict| verdict.id == "linearizable") {
+        let Some(evidence) = &mut verdict.evidence else { continue };
+        let Some(note) = version_note(evidence, plan, recording) else { continue };
+        let slos = summary.objectives.iter_mut().filter(|slo| slo.says == verdict.says);
+        slos.for_each(|slo| slo.says.push_str(&note));
+        verdict.says.push_str(&note);
+        evidence.says.push_str(&note);
+    }
 }
 
 /// The event descriptions that [`add`] stored in `summary`, in time order.
