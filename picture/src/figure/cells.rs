@@ -9,6 +9,10 @@ use crate::layout::design::cells::CELL_FONT;
 use crate::scene::{Anchor, Element, Group};
 
 const CORNER: f64 = 6.0;
+const BAR_HEIGHT: f64 = 3.0;
+
+/// What the length of a bar stands for.
+pub(crate) const BAR_MEANING: &str = "share of all requests that fail or stall";
 
 /// The classes of a cell's ground and of its text.
 pub(crate) fn classes(state: CellState) -> (&'static str, &'static str) {
@@ -34,7 +38,19 @@ pub(crate) fn draw_chip(canvas: &mut Canvas, state: CellState, text: &str, rect:
 pub(crate) fn draw(canvas: &mut Canvas, cell: &MapCell, part: &str, rect: Rect) {
     let text = format!("{} {}", cell.state.sign(), cell.failure);
     draw_chip(canvas, cell.state, text.trim_start(), rect);
+    draw_bar(canvas, cell.percentage, cell.state == CellState::Spreading, rect);
     finish(canvas, cell, part, rect);
+}
+
+/// Draws a percentage as a bar along the bottom of a cell. The smallest is a dot.
+pub(crate) fn draw_bar(canvas: &mut Canvas, percentage: u8, is_on_solid: bool, cell: Rect) {
+    if percentage > 0 {
+        let length = (cell.width - 8.0) * f64::from(percentage) / 100.0;
+        let top = cell.bottom() - BAR_HEIGHT - 1.0;
+        let bar = Rect::new(cell.x + 4.0, top, length.max(BAR_HEIGHT), BAR_HEIGHT);
+        let class = if is_on_solid { "p-ground" } else { "f-share" };
+        canvas.draw_rect(Paint::Class(class), bar, BAR_HEIGHT / 2.0);
+    }
 }
 
 /// Adds the marks of a cell whose content is drawn, and its button.

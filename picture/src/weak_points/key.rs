@@ -1,4 +1,4 @@
-//! The lines below the map: the zones and regions, which have no card, and the meaning of each sign.
+//! The lines below the map: the zones and regions, which have no card, and the meaning of each sign and of the bar.
 
 use netsplit_replay::figures::weak_points::{CellState, WeakPointMap};
 
@@ -70,5 +70,10 @@ pub(super) fn draw(canvas: &mut Canvas, map: &WeakPointMap, top: f64, has_zones:
         cells::draw_chip(canvas, state, state.sign(), flow.take(CELL_HEIGHT));
         flow.write(canvas, (FONT, "f-text"), state.meaning());
     }
+    flow.start_item(2.0 * CELL_HEIGHT + GAP + FONT.width(cells::BAR_MEANING));
+    let sample = flow.take(2.0 * CELL_HEIGHT);
+    cells::draw_chip(canvas, CellState::Failing, "", sample);
+    cells::draw_bar(canvas, 50, false, sample);
+    flow.write(canvas, (FONT, "f-text"), cells::BAR_MEANING);
     flow.at.y + CELL_HEIGHT + 2.0
 }

@@ -15,6 +15,9 @@ const MARGIN: f64 = 6.0;
 const GAP: f64 = 4.0;
 const PADDING: f64 = 8.0;
 
+/// The room of a table cell's sign. Next to a number, it would read as "times" or "about".
+const INDENT: f64 = 26.0;
+
 /// A wider sheet has the table in its middle.
 const MAX_TABLE_WIDTH: f64 = 1100.0;
 
@@ -79,14 +82,16 @@ pub(super) fn draw_table(canvas: &mut Canvas, map: &WeakPointMap) -> f64 {
     let start = names.right() + PADDING;
     let columns = columns(map, Rect { x: start, width: left + width - start, ..names });
     for (heading, column) in &columns {
-        let place = (column.shifted(PADDING, 0.0), Anchor::Start);
+        let place = (column.shifted(INDENT, 0.0), Anchor::Start);
         canvas.draw_text_lines(FONT, "f-text", place, &[(*heading).to_owned()]);
     }
     let mut y = names.bottom();
     for row in &map.rows {
         y += draw_row(canvas, row, Rect { y, ..names }, &columns) + GAP;
     }
-    for note in &map.notes {
+    let bars = map.cells().any(|cell| cell.percentage > 0);
+    let bars = bars.then(|| format!("A bar shows the {}.", cells::BAR_MEANING));
+    for note in map.notes.iter().chain(&bars) {
         let lines = paragraph(note, width);
         let rect = Rect::new(left, y + PADDING, width, text_height(&lines));
         canvas.draw_text_lines(FONT, "f-text", (rect, Anchor::Start), &lines);
@@ -100,8 +105,7 @@ fn draw_row(canvas: &mut Canvas, row: &MapRow, names: Rect, columns: &Columns) -
     let name = BOLD.wrap(&row.label, names.width);
     let content = |cell: &MapCell| {
         let (_, column) = columns.iter().find(|(heading, _)| *heading == cell.column)?;
-        let text = format!("{} {}", cell.state.sign(), cell.harm);
-        Some((*column, paragraph(&text, column.width - 2.0 * PADDING)))
+        Some((*column, paragraph(&cell.harm, column.width - INDENT - GAP)))
     };
     let contents: Vec<_> = row.cells.iter().filter_map(content).collect();
     let heights = contents.iter().map(|(_, lines)| text_height(lines));
@@ -119,7 +123,10 @@ fn draw_row(canvas: &mut Canvas, row: &MapRow, names: Rect, columns: &Columns) -
                 2.0,
             );
         }
-        canvas.draw_text_lines(FONT, ink, (rect.shifted(PADDING, 0.0), Anchor::Start), &lines);
+        let sign = Rect { width: INDENT, ..rect };
+        canvas.draw_text(BOLD, ink, (sign.center(), Anchor::Middle), INDENT, cell.state.sign());
+        canvas.draw_text_lines(FONT, ink, (rect.shifted(INDENT, 0.0), Anchor::Start), &lines);
+        cells::draw_bar(canvas, cell.percentage, false, rect);
         cells::finish(canvas, cell, &row.label, rect);
     }
     height
@@ -127,7 +134,7 @@ fn draw_row(canvas: &mut Canvas, row: &MapRow, names: Rect, columns: &Columns) -
 
 /// Breaks a text of any length into lines, each short enough for a label.
 fn paragraph(text: &str, width: f64) -> Vec<String> {
-    const MAX_LINE_LENGTH: usize = 110;
+    const MAX_LINE_LENGTH: usize = 120;
     let mut lines: Vec<String> = Vec::new();
     for word in text.split(' ') {
         let longer = lines.last().map(|line| format!("{line} {word}"));

@@ -90,6 +90,8 @@ pub struct MapCell {
     pub column: &'static str,
     /// Its result.
     pub state: CellState,
+    /// The percentage of all requests during the failure that fail or stall, rounded up.
+    pub percentage: u8,
     /// The victims and their harm, such as `Quote fails`.
     pub harm: String,
     /// True while the result is that of an earlier design.

@@ -17,6 +17,9 @@ use netsplit_scenario::sentence::Sentence;
 use super::WeakPoints;
 use crate::session::EditCommand;
 
+/// The fraction of a cell's bar from which a change of its length is easy to see.
+const VISIBLE_SHARE: f64 = 0.1;
+
 /// The mark on the track of the load slider.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LoadLimit {
@@ -51,6 +54,11 @@ fn cell_state(cell: &Cell) -> CellState {
         State::Slower => CellState::Slower,
         _ => CellState::Failing,
     }
+}
+
+/// True if two results have different signs, or visibly different bars.
+fn differ(left: &Cell, right: &Cell) -> bool {
+    left.state != right.state || (left.share - right.share).abs() >= VISIBLE_SHARE
 }
 
 /// Keeps each number on one line with the word after it.
@@ -94,10 +102,11 @@ impl WeakPoints {
                 failure: failure_word(key.failure),
                 column: key.failure.heading(),
                 state: known.map_or(CellState::Running, |cell| cell_state(cell)),
+                percentage: known.map_or(0, |cell| (100.0 * cell.share).ceil() as u8),
                 harm: known.map_or_else(String::new, |cell| keep_units(&cell.words)),
                 is_outdated: known.is_some() && current.is_none(),
                 is_selected: selected == Some(index),
-                is_changed: current.zip(before).is_some_and(|(now, then)| now.state != then.state),
+                is_changed: current.zip(before).is_some_and(|(now, then)| differ(now, then)),
             }
         };
         let indexed: Vec<_> = incidents.iter().enumerate().collect();
@@ -162,9 +171,10 @@ impl WeakPoints {
             return Some(LoadLimit { breaks: limit.breaks, text: label.clone(), label });
         }
         let omits_faults = self.design.as_ref().is_some_and(|design| design.omits_faults);
+        let scope = if omits_faults { " without faults" } else { "" };
         let label = match (limit.holds, limit.breaks) {
-            (Some(holds), _) if omits_faults => format!("Holds up to {holds}\u{d7} without faults"),
-            (Some(holds), _) => format!("Holds up to {holds}\u{d7}"),
+            (Some(holds), Some(_)) => format!("Holds up to {holds}\u{d7}{scope}"),
+            (Some(holds), None) => format!("Holds at least {holds}\u{d7}{scope}"),
             (None, Some(breaks)) => format!("Fails at {breaks}\u{d7}"),
             (None, None) => "The limit is unknown".to_owned(),
         };
