@@ -60,6 +60,8 @@ pub struct View {
     pub to: Option<Span>,
     /// The ids of the numbers.
     pub tiles: Option<Vec<String>>,
+    /// The metrics and verdicts whose SLOs have no tile in an embed. The parameter `tiles` lists them, each after a minus sign.
+    pub omitted_slos: Vec<String>,
     /// The id of the metric or verdict whose tile is selected, in an own design.
     pub tile: Option<String>,
     /// The names of the sliders.
@@ -209,6 +211,9 @@ impl View {
         let step = |name, is_applied| {
             Some(ViewStep { index: value(name)?.parse::<u32>().ok()?.checked_sub(1)?, is_applied })
         };
+        let mut tiles: Option<Vec<String>> = list("tiles");
+        let omitted = tiles.iter_mut().flat_map(|ids| ids.extract_if(.., |id| id.starts_with('-')));
+        let omitted_slos = omitted.map(|id| id[1..].to_owned()).collect();
         let weak_points = value("figure").and_then(WeakPointFigure::named);
         let fault = value(ACTED).and_then(read_acted);
         let example = value("example").and_then(Example::parse);
@@ -229,7 +234,8 @@ impl View {
             follow: value(FOLLOW).and_then(read_follow),
             from: time("from"),
             to: time("to"),
-            tiles: list("tiles"),
+            tiles,
+            omitted_slos,
             tile: text("tile"),
             controls: list("controls"),
             chart: text("chart"),
@@ -257,6 +263,10 @@ impl View {
     pub fn parameters(&self) -> Vec<(String, String)> {
         let range = |(from, to)| format!("{}-{}", Span::from_secs(from), Span::from_secs(to));
         let step_name = if self.applied_step().is_some() { "step" } else { IN_STEP };
+        let mut tiles = self.tiles.clone();
+        for id in &self.omitted_slos {
+            tiles.get_or_insert_default().push(format!("-{id}"));
+        }
         let parameters = [
             ("embed", self.is_embed.then(|| "1".to_owned())),
             ("heading", self.title.clone()),
@@ -276,7 +286,7 @@ impl View {
             ("figure", self.weak_points.map(|it| it.id().to_owned()).or(self.figure.clone())),
             ("cell", self.cell.clone()),
             ("changes", (!self.changes.is_empty()).then(|| write_list(&self.changes))),
-            ("tiles", self.tiles.as_deref().map(write_list)),
+            ("tiles", tiles.as_deref().map(write_list)),
             ("tile", self.tile.clone()),
             ("controls", self.controls.as_deref().map(write_list)),
             (step_name, self.step.map(|step| (step.index + 1).to_string())),
@@ -358,7 +368,7 @@ mod tests {
         for query in [
             "",
             "embed=1&heading=A+%26+B&view=charts&theme=dark&autoplay=0&from=1s&to=2.5s",
-            "embed=1&caption=Drag+it.&hide=title,timeline",
+            "embed=1&caption=Drag+it.&hide=title,timeline&tiles=p99,-recovers",
             "explore=events&tab=operations&select=app/1->db&proof=linearizable&stretch=3.1s-3.4s",
             "chart=latency&figure=diagram&tiles=p99,availability&tile=p99&controls=&step=2",
             "controls=rate,nodes.db.concurrency&in-step=1&answer=0&name-a=Old&name-b=New&baseline=seed%3D2",

@@ -2,8 +2,11 @@
 
 use std::rc::Rc;
 
+use netsplit_analysis::distinct::distinct;
 use netsplit_labs::link::LONGEST_STATEMENT;
 use netsplit_labs::view::{EmbedPart, View};
+use netsplit_picture::stage::value::ValueText;
+use netsplit_session::screen::scorecard::Tile;
 use yew::prelude::*;
 
 use super::poster::lab_with_poster;
@@ -15,7 +18,7 @@ use crate::ui::input_value;
 enum Item {
     /// The control with this name.
     Slider(String),
-    /// The metric with this id.
+    /// The metric or verdict with this id.
     Number(String),
     Part(EmbedPart),
     Poster,
@@ -34,9 +37,20 @@ impl EmbedChoices {
         let view = state.embedded_view();
         let sliders = state.shown_controls().into_iter().map(|control| control.name).collect();
         let is_hidden = |part: &EmbedPart| self.omitted.contains(&Item::Part(*part));
+        let numbers = numbers(state).into_iter().map(|(id, _)| id).collect();
+        let mut tiles = self.remaining(numbers, Item::Number);
+        let mut omitted_slos = Vec::new();
+        // An empty list hides every tile. Any other has the metrics to add, and the SLOs to omit.
+        if let Some(kept) = tiles.as_mut().filter(|kept| !kept.is_empty()) {
+            let slos = scorecard_tiles(state).filter(|tile| tile.slo.is_some());
+            let omitted = slos.filter(|tile| !kept.contains(number_id(tile)));
+            omitted_slos = distinct(omitted.map(|tile| tile.subject.clone()));
+            kept.retain(|id| state.screen.numbers.contains(id));
+        }
         View {
             controls: self.remaining(sliders, Item::Slider).or(view.controls),
-            tiles: self.remaining(state.screen.numbers.clone(), Item::Number).or(view.tiles),
+            tiles: tiles.or(view.tiles),
+            omitted_slos,
             hidden: EmbedPart::ALL.into_iter().filter(is_hidden).collect(),
             caption: Some(self.caption.trim().to_owned()).filter(|text| !text.is_empty()),
             ..view
@@ -80,6 +94,7 @@ pub(super) fn Form(FormProps { state, choices }: &FormProps) -> Html {
         html! { if !items.is_empty() { <fieldset class="share-keep"><legend>{ legend }</legend>{ for items.into_iter().map(checkbox) }</fieldset> } }
     };
     let sliders = state.shown_controls().into_iter().map(|it| (Item::Slider(it.name), it.label));
+    let numbers = numbers(state).into_iter().map(|(id, name)| (Item::Number(id), name));
     let parts = EmbedPart::ALL.into_iter().map(|part| (Item::Part(part), label(part).to_owned()));
     let needs_poster = lab_with_poster(&choices.view(state), state).is_none();
     let poster = needs_poster.then(|| (Item::Poster, "Poster, while it loads".to_owned()));
@@ -94,19 +109,27 @@ pub(super) fn Form(FormProps { state, choices }: &FormProps) -> Html {
                 <input type="text" value={choices.caption.clone()} maxlength={LONGEST_STATEMENT.to_string()} placeholder="Optional; replaces the statement" {oninput} />
             </label>
             { group("Sliders", sliders.collect()) }
-            { group("Numbers", numbers(state)) }
+            { group("Numbers", numbers.collect()) }
             { group("Parts", parts.chain(poster).collect()) }
         </>
     }
 }
 
-/// An own design always shows the tiles of its SLOs, so that no embed hides a failure.
-fn numbers(state: &State) -> Vec<(Item, String)> {
-    let tiles = state.screen.scorecard.iter().flat_map(|card| &card.tiles);
-    let of_slos: Vec<_> =
-        tiles.filter(|tile| tile.slo.is_some()).filter_map(|tile| tile.metric.as_ref()).collect();
-    let metrics = state.shown_metrics().into_iter().filter(|metric| !of_slos.contains(&&metric.id));
-    metrics.map(|metric| (Item::Number(metric.id.clone()), metric.name.clone())).collect()
+fn scorecard_tiles(state: &State) -> impl Iterator<Item = &Tile> {
+    state.screen.scorecard.iter().flat_map(|card| &card.tiles)
+}
+
+fn number_id(tile: &Tile) -> &String {
+    tile.metric.as_ref().unwrap_or(&tile.subject)
+}
+
+/// The id and the name of each number. The SLOs on one metric count as one.
+fn numbers(state: &State) -> Vec<(String, String)> {
+    let Some(summary) = state.runs.summary().filter(|_| state.screen.scorecard.is_some()) else {
+        return state.shown_metrics().iter().map(|it| (it.id.clone(), it.name.clone())).collect();
+    };
+    let name = |tile| ValueText::of_tile(tile, None, summary, None).0;
+    distinct(scorecard_tiles(state).map(|tile| (number_id(tile).clone(), name(tile))))
 }
 
 fn label(part: EmbedPart) -> &'static str {

@@ -158,8 +158,9 @@ pub(super) fn check_summary(state: &StateHandle, summary: &Summary, is_open: boo
         _ => ("c-inconclusive", Icon::Unknown),
     };
     // The tiles already name the SLOs.
-    let has_chip = state.screen.scorecard.as_ref().is_some_and(|card| !card.tiles.is_empty())
-        && worst.is_some_and(|check| check.is_slo);
+    let tiles = state.screen.scorecard.iter().flat_map(|card| &card.tiles);
+    let mut chips = tiles.filter_map(|tile| tile.check(summary, &current_checks));
+    let has_chip = worst.is_some_and(|worst| chips.any(|check| check.id == worst.id));
     let text = match worst.filter(|_| has_chip) {
         Some(slo) => Some(format!("SLO {}", slo.outcome())),
         None => text,

@@ -255,7 +255,10 @@ fn check_options(
         check_time(time, &scenario, &root.child(key), issues);
     }
     for id in keys.tiles.iter().flatten() {
-        check_metric(id, &scenario, &root.child("tiles"), issues);
+        let slo = id.strip_prefix('-');
+        if slo.is_none_or(|id| !runner::catalogue().verdicts.contains(&id)) {
+            check_metric(slo.unwrap_or(id), &scenario, &root.child("tiles"), issues);
+        }
     }
     let global_states = global_controls(document, document);
     let declared_names = scenario.controls.iter().map(|control| control.name.as_str());

@@ -132,6 +132,15 @@ expect: [availability >= 99%, not p50 < 1us]",
 }
 
 #[test]
+fn tiles_can_omit_the_slo_of_a_known_metric_or_verdict() {
+    let block = resolve("lab: start\ntiles: [p50, -p99, -recovers]");
+    assert_eq!(block.link.shown("tiles"), Some("p50,-p99,-recovers"));
+    let unknown = Block::parse("lab: start\ntiles: [-luck]").unwrap();
+    let errors = unknown.resolve(netsplit_labs::presets::first().text, &[]).err().unwrap();
+    assert!(errors[0].to_string().contains("\"luck\""), "{}", errors[0]);
+}
+
+#[test]
 fn a_design_opens_on_the_violations_of_an_expected_verdict() {
     let block = resolve(
         "v: 1

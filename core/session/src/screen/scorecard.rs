@@ -98,12 +98,15 @@ impl Scorecard {
     /// The scorecard of a run of `design`.
     pub fn of(view: &View, design: &Design, summary: &Summary) -> Self {
         let mut tiles = tiles(view.tiles.as_deref(), design, summary);
+        let is_kept = |tile: &Tile| !view.is_embed || !view.omitted_slos.contains(&tile.subject);
+        let failed = || tiles.iter().filter(|tile| tile.is_failed());
         let is_chosen = |tile: &&Tile| view.tile.as_ref() == Some(&tile.subject);
         let chosen = || tiles.iter().filter(is_chosen);
         let selected = chosen()
             .find(|tile| tile.is_failed())
             .or_else(|| chosen().next())
-            .or_else(|| tiles.iter().find(|tile| tile.is_failed()));
+            .or_else(|| failed().find(|tile| is_kept(tile)))
+            .or_else(|| failed().next());
         let (selected, plot) = match selected {
             Some(tile) => (Some(tile), tile.plot(summary)),
             None => default_plot(&tiles, summary),
@@ -115,7 +118,8 @@ impl Scorecard {
             selected.filter(|tile| tile.is_failed() && refutation.is_none()).map(subject);
         let selected = selected.map(subject);
         // An empty list of numbers is an author's wish to show none.
-        tiles.retain(|_| view.tiles.as_ref().is_none_or(|ids| !ids.is_empty()));
+        let shows_none = view.tiles.as_ref().is_some_and(Vec::is_empty);
+        tiles.retain(|tile| is_kept(tile) && (!shows_none || !view.omitted_slos.is_empty()));
         Self { tiles, selected, plot, failed_slo, refutation }
     }
 

@@ -77,6 +77,15 @@ fn a_design_that_passes_has_the_chart_that_the_incident_moves_most() {
 }
 
 #[test]
+fn only_an_embed_omits_an_slo_and_then_charts_a_failure_that_it_keeps() {
+    let slos = ["p50 < 1us", "event_p99 <= 100ms", "no-event-lost"];
+    let view = View::read(&[("tiles".into(), "-p50,-no-event-lost".into())]);
+    assert_eq!(subjects(&shop(&slos, &view).0), ["p50", "event_p99", "no-event-lost"]);
+    let (card, _) = shop(&slos, &View { is_embed: true, ..view });
+    assert_eq!((subjects(&card), card.selected.as_deref()), (vec!["event_p99"], Some("event_p99")));
+}
+
+#[test]
 fn a_check_shows_its_count() {
     let (card, _) = shop(&["no-event-lost"], &View::default());
     assert_eq!(card.tiles[0].metric.as_deref(), Some("events_lost"));
