@@ -166,13 +166,14 @@ class NetsplitLab extends HTMLElement {
     if (this.#authored.image !== image) this.#authored = { image, key };
     if (key === this.#covered || this.#cover.element.hidden) return this.#reserveHeight();
     this.#covered = key;
-    const compared = content.url.searchParams.has("baseline") && { designs: 2 };
-    this.#layout = { ...peek(content.source ?? "").layout, ...compared };
+    const { searchParams } = content.url;
+    const linked = { ...(searchParams.has("baseline") && { designs: 2 }), ...(searchParams.has("in-step") && { hasStep: true }) };
+    this.#layout = { ...peek(content.source ?? "").layout, ...linked };
     this.#cover.fill("");
     this.#reserveHeight();
     const { title, layout, steps, poster, statement } = await preview(content, setup);
     if (key !== this.#covered) return;
-    this.#layout = { ...layout, ...compared };
+    this.#layout = { ...layout, ...linked };
     this.#steps.replaceChildren(...steps.map((text) => create("li", { textContent: withoutMarks(text) })));
     const { hide } = { ...layout, ...readLayout(this) };
     const hasTitle = !hide?.includes("title");

@@ -19,14 +19,15 @@ export const raceRows = (designs, width) => (width < 640 ? designs : width >= 32
  * @param {Layout} layout
  * @param {number} width
  */
-export function reservedHeight({ height, phoneHeight, maxHeight = Infinity, hide = [], designs = 0, view, extraHeights = [0, 0] }, width) {
+export function reservedHeight({ height, phoneHeight, maxHeight = Infinity, hide = [], designs = 0, view, hasStep = false, extraHeights = [0, 0] }, width) {
   const isNarrow = isPhone(width);
   const rows = raceRows(designs, width);
   const race = width < 640 ? (isNarrow ? 410 : 330) + 270 * rows : 330 + (rows === 1 ? 360 : 560);
   const single = (isNarrow ? 710 : 630) + (view === "both" && width < 670 ? 220 : 0);
+  const question = hasStep && width < 700 ? 70 : 0;
   /** @type {Record<string, number>} */
-  const saved = { title: 40, timeline: 120, sentence: designs ? 60 : 40 };
+  const saved = { title: 40 + question, timeline: 120, sentence: designs ? 60 : 40 };
   const extra = extraHeights[isNarrow ? 1 : 0] * (designs ? rows : 1);
-  const natural = hide.reduce((sum, part) => sum - (saved[part] ?? 0), designs ? race : single) + extra;
+  const natural = hide.reduce((sum, part) => sum - (saved[part] ?? 0), designs ? race : single) + question + extra;
   return Math.min((isNarrow ? phoneHeight : undefined) ?? height ?? natural, maxHeight);
 }

@@ -22,6 +22,8 @@ export interface Layout {
   /** The number of designs in a race. */
   designs?: number;
   view?: string;
+  /** True if the embed asks the question of a step. */
+  hasStep?: boolean;
   /** The height that a design adds to the usual one, in a text column and on a phone. */
   extraHeights?: [number, number];
 }

@@ -38,13 +38,47 @@ async function assertPoster(image, text) {
   assert.match(decodeURIComponent(await image.getAttribute("src")), text);
 }
 
+/**
+ * Waits for a poster, and checks that its text has nearly the size for which it was drawn.
+ * @param {import("playwright-core").Locator} image
+ */
+async function assertLegible(image) {
+  await assertPoster(image, /^data:image\/svg/);
+  const scale = await image.evaluate((own) => Math.min(own.clientWidth / own.naturalWidth, own.clientHeight / own.naturalHeight));
+  assert.ok(scale > 0.85, `the poster is drawn at ${scale} times its size`);
+}
+
+/**
+ * @param {import("../harness.mjs").World} world
+ * @param {object} options
+ */
+async function labsKeepTheirHeight(world, options) {
+  const codes = [await codesOf(world, "?lab=circuit-breaker&fallback=static&baseline="), await codesOf(world, "?lab=leader-follower&step=2"), await codesOf(world, "?lab=pacelc&step=3")];
+  const { held, release } = gate();
+  await onPost({ body: codes[0].element + block(codes[1].block) + codes[2].element, held, options }, async (page) => {
+    const heights = [];
+    for (const index of codes.keys()) {
+      await assertLegible(lab(page, index).locator(".cover img"));
+      heights.push((await boxOf(lab(page, index))).height);
+    }
+    release();
+    for (const index of codes.keys()) {
+      await started(lab(page, index));
+      await inside(lab(page, index)).locator(".c-pane svg").first().waitFor();
+      await inside(lab(page, index)).locator(".because:not(.is-pending)").waitFor();
+      assert.equal((await boxOf(lab(page, index))).height, heights[index]);
+    }
+  })(world);
+}
+
 async function keepsItsHeight(world, options) {
   const codes = await codesOf(world, await designLink());
   const { held, release } = gate();
   await onPost({ body: block(codes.block) + codes.element, held, options }, async (page) => {
     const heights = [];
     for (const index of [0, 1]) {
-      await assertPoster(lab(page, index).locator(".cover img"), /^data:image\/svg/);
+      await assertLegible(lab(page, index).locator(".cover img"));
+      await assertPoster(lab(page, index).locator(".cover img"), />0 s</);
       heights.push((await boxOf(lab(page, index))).height);
     }
     release();
@@ -90,16 +124,34 @@ export const tests = {
   "a design's embed keeps its height in a text column": (world) => keepsItsHeight(world, COLUMN),
   "a design's embed keeps its height on a phone, with its sliders below its numbers": (world) => keepsItsHeight(world, PHONE),
 
-  "a comparison's embed keeps its height in a text column": async (world) => {
-    const { element } = await codesOf(world, "?lab=circuit-breaker&fallback=static&baseline=");
-    const { held, release } = gate();
-    await onPost({ body: element, held, options: COLUMN }, async (page) => {
-      await assertPoster(lab(page).locator(".cover img"), /^data:image\/svg/);
-      const { height } = await boxOf(lab(page));
-      release();
-      await started(lab(page));
-      await inside(lab(page)).locator(".c-race svg").first().waitFor();
-      assert.equal((await boxOf(lab(page))).height, height);
+  "the embeds of comparisons and steps keep their height in a text column": (world) => labsKeepTheirHeight(world, COLUMN),
+  "the embeds of comparisons and steps keep their height on a phone": (world) => labsKeepTheirHeight(world, PHONE),
+
+  "an embedded comparison asks a step's question only if it is the step's own": async (world) => {
+    for (const [link, count] of [["?lab=circuit-breaker&step=4", 1], ["?lab=circuit-breaker&in-step=2&fallback=static&baseline=", 0]]) {
+      const { iframe } = await codesOf(world, link);
+      const page = await world.open(/src="[^?]*([^"]*)/.exec(iframe)[1].replaceAll("&amp;", "&"));
+      await page.locator(".c-race [data-metric]").first().waitFor();
+      assert.equal(await page.locator(".c-question").count(), count, link);
+    }
+  },
+
+  "an author unticks SLOs, and the checks still name a failed one": async (world) => {
+    const page = await world.open(await designLink());
+    await share(page, "Embed");
+    const boxes = await dialog(page).getByRole("group", { name: "Numbers" }).getByRole("checkbox").all();
+    const [shown] = await page.locator("main .c-number:not(.is-failing)").evaluateAll((all) => all.map((it) => it.dataset.metric));
+    const ids = await page.locator("main .c-number").evaluateAll((all) => all.map((it) => it.dataset.metric));
+    assert.equal(boxes.length, ids.length);
+    for (const [index, box] of boxes.entries()) await box.setChecked(ids[index] === shown);
+    await closeShare(page);
+    const body = block(unfenced(await shareAs(page, "block"))) + withoutScript(await shareAs(page, "element"));
+    await onPost({ body }, async (post) => {
+      for (const element of [lab(post, 0), lab(post, 1)]) {
+        await started(element);
+        assert.deepEqual(await inside(element).locator(".c-number").evaluateAll((all) => all.map((it) => it.dataset.metric)), [shown]);
+        assert.match(await inside(element).locator(".c-checks summary").innerText(), / (below|above) /);
+      }
     })(world);
   },
 

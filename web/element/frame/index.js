@@ -85,7 +85,7 @@ class Frame {
       const view = combine(block, config);
       const own = { height: config.height ?? block.height ?? undefined, phoneHeight: block.phoneHeight ?? undefined, maxHeight: block.maxHeight ?? undefined, hide: block.hide ?? view.parameters.get("hide")?.split(",") };
       const designs = view.parameters.has("baseline") ? 2 : block.designs?.length;
-      const layout = { ...own, designs, view: view.parameters.get("view") ?? undefined, ...config.layout };
+      const layout = { ...own, designs, view: view.parameters.get("view") ?? undefined, hasStep: view.parameters.has("in-step"), ...config.layout };
       self.onresize = () => applyLayout(layout);
       applyLayout(layout);
       if (!this.#running) this.#running = { view, apply: await this.#open(view) };

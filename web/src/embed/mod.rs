@@ -5,12 +5,13 @@ mod height;
 
 use netsplit_labs::view::EmbedPart;
 use netsplit_picture::embed_height::EmbedLayout;
+use netsplit_session::session::StepScene;
 use netsplit_session::session::simple_view::question;
 use yew::prelude::*;
 
 use crate::browser::{self, address, host};
 use crate::lesson::steps;
-use crate::store::{Action, StateHandle};
+use crate::store::{Action, State, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 pub(crate) use element::step_replaces_settings;
@@ -23,13 +24,23 @@ pub(crate) fn header_and_step(state: &StateHandle) -> Html {
             { header(state) }
             if !state.outline().tries.is_empty() && wants_steps() {
                 { steps::draw(state, &Shared::default(), Html::default()) }
-            } else if let Some(step) = state.settings.current_step().filter(|_| state.title().is_none_or(|title| title == state.heading())) {
-                <p class="c-question">{ &step.says }</p>
+            } else if let Some(step) = state.settings.current_step().filter(|_| is_step_apt(state)) {
+                <p class="c-question">{ steps::setup_and_question(state, &step.says) }</p>
             } else if !question.is_empty() && is_question_apt(state) {
                 <p class="c-question">{ steps::question_for_run(state, html! { { question } }) }</p>
             }
         </>
     }
+}
+
+/// True if the screen answers the step's question, and its author has given it no title. Only the step's own race has its answer and its numbers.
+fn is_step_apt(state: &State) -> bool {
+    let has_own_race = StepScene::of_race(state.design(), state.settings.step_index()).is_some();
+    (has_own_race || !state.race.is_active()) && has_default_title(state)
+}
+
+fn has_default_title(state: &State) -> bool {
+    state.title().is_none_or(|title| title == state.heading())
 }
 
 /// True if the embed opened with the run that the lab's question asks about, and its author has given it no title.
@@ -38,7 +49,7 @@ fn is_question_apt(state: &StateHandle) -> bool {
     state.pins.linked_changes().is_empty()
         && opened.step.is_none()
         && !opened.shows_change()
-        && state.title().is_none_or(|title| title == state.heading())
+        && has_default_title(state)
         && !state.race.is_active()
 }
 

@@ -124,15 +124,7 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
     let card_count = (page_count + step_count - first_index).max(1);
-    let mut text = match &state.screen.heading {
-        Heading::Step(text) => html! {
-            <>
-                <small class="step-setup">{ with_colored_names(state, &text.setup) }</small>{ " " }
-                { with_colored_names(state, &text.question) }
-            </>
-        },
-        _ => with_colored_names(state, text),
-    };
+    let mut text = setup_and_question(state, text);
     if number == 0 && !question(state.design()).is_empty() {
         text = question_for_run(state, text);
     }
@@ -147,6 +139,17 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
         },
         forward_button: forward_button(state, next_step),
         details: details(state, glossary, number),
+    }
+}
+
+/// Draws a step's text. That of a lab has its setup in small type.
+pub(crate) fn setup_and_question(state: &StateHandle, text: &str) -> Html {
+    let Heading::Step(text) = &state.screen.heading else { return with_colored_names(state, text) };
+    html! {
+        <>
+            <small class="step-setup">{ with_colored_names(state, &text.setup) }</small>{ " " }
+            { with_colored_names(state, &text.question) }
+        </>
     }
 }
 

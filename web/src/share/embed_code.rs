@@ -7,6 +7,7 @@ use netsplit_picture::embed_height::EmbedLayout;
 use netsplit_picture::figure::draw_figure;
 use netsplit_picture::layout::Sheet;
 use netsplit_picture::weak_points::{WeakPoints, diagram_of};
+use netsplit_session::screen::scorecard::Scorecard;
 use netsplit_session::session::simple_view::blueprint;
 
 use super::poster::{Poster, lab_with_poster};
@@ -20,6 +21,10 @@ const DETAIL_HEIGHT: usize = 200;
 /// A lab's sliders are wider than an own design's.
 const SLIDERS_PER_ROW: usize = 3;
 const SLIDER_ROW_HEIGHT: usize = 70;
+
+/// On a phone, the heights that `web/element/layout.js` reserves for a comparison, and adds for a step's question.
+const PHONE_RACE_HEIGHT: usize = 950;
+const QUESTION_HEIGHT: usize = 70;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum CodeFormat {
@@ -89,8 +94,16 @@ fn fenced(text: &str) -> String {
 
 /// The heights of an embed in a text column and on a phone.
 pub(super) fn preview_heights(format: CodeFormat, view: &View, state: &State) -> [usize; 2] {
-    let of_element = own_heights(view, state).filter(|_| format != CodeFormat::Iframe);
-    of_element.unwrap_or_else(|| [frame_height(view, state); 2])
+    let frame = frame_height(view, state);
+    match format {
+        CodeFormat::Iframe => [frame; 2],
+        _ if view.baseline.is_some() => [frame, PHONE_RACE_HEIGHT + question_height(view)],
+        _ => own_heights(view, state).unwrap_or([frame; 2]),
+    }
+}
+
+fn question_height(view: &View) -> usize {
+    usize::from(view.step.is_some()) * QUESTION_HEIGHT
 }
 
 /// An iframe cannot grow, so it reserves room for an open chart, for every slider, and for the rows of a phone.
@@ -99,7 +112,7 @@ fn frame_height(view: &View, state: &State) -> usize {
     let has_detail = view.chart.is_some() || view.tab.is_some();
     let least = EmbedLayout::PHONE.usual_height;
     let of_design = own_height(view, state, &EmbedLayout::COLUMN).map(|height| height.max(least));
-    of_design.unwrap_or(least + more_rows * SLIDER_ROW_HEIGHT)
+    of_design.unwrap_or(least + more_rows * SLIDER_ROW_HEIGHT + question_height(view))
         + usize::from(has_detail) * DETAIL_HEIGHT
 }
 
@@ -114,7 +127,8 @@ fn own_heights(view: &View, state: &State) -> Option<[usize; 2]> {
 }
 
 fn own_height(view: &View, state: &State, layout: &EmbedLayout) -> Option<usize> {
-    let tiles = state.screen.scorecard.as_ref()?.tiles.len();
+    state.screen.scorecard.as_ref()?;
+    let tiles = Scorecard::of(view, state.design(), state.runs.summary()?).tiles.len();
     let (topology, frame) = state.stage().drawn_frame()?;
     let mut figure_height = layout.figure_size.1;
     if let Some(figure) = view.weak_points {
