@@ -140,11 +140,13 @@ impl Stage {
         let metric =
             |id: &String| self.panels.iter().find_map(|panel| panel.run.summary.metric(id));
         let shown: Vec<_> = screen.numbers.iter().filter_map(metric).collect();
-        match (&screen.scorecard, &screen.operation) {
+        let mut numbers = match (&screen.scorecard, &screen.operation) {
             (Some(scorecard), _) => Numbers::of_scorecard(panel, scorecard, earlier),
             (None, Some(operation)) => Numbers::of_operation(operation),
             (None, None) => Numbers::of(panel, &shown, earlier),
-        }
+        };
+        numbers.caption.clone_from(&screen.numbers_caption);
+        numbers
     }
 
     /// As on the page, a design with a question goes by the part of its title before the colon.
@@ -158,8 +160,9 @@ impl Stage {
     fn heading(&self, width: f64, statement: &Statement, track: Option<&Track<'_>>) -> Band {
         let mut band = Band::of_height(20.0);
         let only = self.panels.first().filter(|_| !self.is_race());
-        // An introduction shows how a system works, and judges nothing yet.
-        let judged = only.filter(|_| self.view.page_index().is_none());
+        // An introduction shows how a system works, and judges nothing yet. The weak points are not about the run's checks.
+        let judged =
+            only.filter(|_| self.view.page_index().is_none() && self.linked.weak_points.is_none());
         let outcome = judged.and_then(|panel| Badge::outcome(panel, &self.linked.screen.topics));
         title_row(&mut band, width, (Font::bold(20.0), &self.title()), outcome);
         let top = band.height;

@@ -148,9 +148,17 @@ impl Tile {
 }
 
 /// The numbers of a side.
-pub(crate) struct Numbers(Vec<Tile>);
+pub(crate) struct Numbers {
+    tiles: Vec<Tile>,
+    /// The run that they come from, if the statement is about other runs.
+    pub(super) caption: Option<String>,
+}
 
 impl Numbers {
+    fn new(tiles: Vec<Tile>) -> Self {
+        Self { tiles, caption: None }
+    }
+
     pub(super) fn of(panel: &Panel, shown: &[&Metric], earlier: Option<&Summary>) -> Self {
         let summary = &panel.run.summary;
         let checks = checks(summary);
@@ -162,7 +170,7 @@ impl Numbers {
             let is_failing = checks.iter().any(|check| check.fails_on(metric));
             Tile::new(&metric.name, &ValueText::of(metric, earlier), is_failing)
         };
-        Self(shown.iter().map(tile).collect())
+        Self::new(shown.iter().map(tile).collect())
     }
 
     pub(super) fn of_scorecard(
@@ -180,22 +188,29 @@ impl Numbers {
             let is_failing = check.is_some_and(|check| check.holds == CheckOutcome::No);
             Tile { slo, ..Tile::new(&name, &value, is_failing) }
         });
-        Self(tiles.collect())
+        Self::new(tiles.collect())
     }
 
     pub(super) fn of_operation(operation: &OperationResult) -> Self {
-        Self(Tile::of_operation(operation))
+        Self::new(Tile::of_operation(operation))
     }
 
     /// The width with all tiles in one row.
     pub(super) fn width(&self) -> f64 {
-        (self.0.iter().map(|tile| tile.width() + GAP).sum::<f64>() - GAP).max(0.0)
+        let tiles = self.tiles.iter().map(|tile| tile.width() + GAP).sum::<f64>() - GAP;
+        tiles.max(self.caption().width())
+    }
+
+    fn caption(&self) -> Line {
+        let text = self.caption.as_deref().filter(|_| !self.tiles.is_empty());
+        Line::of(Font::bold(13.0), text.unwrap_or_default())
     }
 
     /// Adds the numbers at the bottom of a band, in as many rows as `width` needs.
     pub(crate) fn draw(&self, band: &mut Band, left: f64, width: f64) {
+        band.paragraph(left, &self.caption().wrapped(width + 1.0));
         let mut corner = Point::new(left, band.height);
-        for tile in &self.0 {
+        for tile in &self.tiles {
             if corner.x > left && corner.x + tile.width() > left + width + 1.0 {
                 corner = Point::new(left, band.height);
             }

@@ -22,7 +22,12 @@ const DESIGN = {
   slos: ["availability >= 90%", "p99 <= 1s"],
 };
 
-const LINK = `#s1=${deflateRawSync(JSON.stringify(DESIGN)).toString("base64url")}`;
+/** @param {object} design */
+const linkTo = (design) => `#s1=${deflateRawSync(JSON.stringify(design)).toString("base64url")}`;
+
+const LINK = linkTo(DESIGN);
+
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
 
 /** Waits until every cell has its result. @param {Page} page */
 async function reviewed(page) {
@@ -46,6 +51,8 @@ export const tests = {
       const name = (await cells(page, `${part}:${failure}`).textContent()) ?? "";
       assert.ok(name.replaceAll("\u00a0", " ").includes(words || "no harm"), `${name} instead of ${words}`);
     }
+    await page.getByRole("group", { name: "While nothing fails" }).locator("[data-metric=availability]").waitFor();
+    assert.equal(await page.locator(".c-passed, .c-number[aria-pressed=true]").count(), 0, "nothing reads as the outcome of the selected failure");
     assert.deepEqual(await violations(page), []);
     await cells(page, "api:crash").focus();
     await page.keyboard.press("ArrowRight");
@@ -56,8 +63,30 @@ export const tests = {
     await cells(page).first().waitFor();
   },
 
+  "the map leads to the cause and the fix of the design's own incident": async (world) => {
+    const faults = [{ fault: "crash", target: "api", at: "5s", lasts: "5s" }];
+    const page = await reviewed(await world.open(`?figure=weak-points${linkTo({ ...DESIGN, faults })}`, PHONE));
+    await shows(page.locator(".c-limit"), /without faults. Limit: the thread pool of API/);
+    const isCropped = (text) => text.scrollHeight > text.clientHeight || text.style.length > 0;
+    for (const text of [".c-limit", ".because"]) assert.ok(!(await page.locator(text).evaluate(isCropped)), `${text} is cropped or shrunk`);
+    assert.deepEqual(await violations(page), []);
+    await button(page.getByRole("group", { name: "With the design's incident" }), "See why it fails").tap();
+    await shows(page.locator(".because"), /API is down|API crashe/);
+    await button(page, "Find a fix").waitFor();
+    assert.equal(await cells(page).count(), 0);
+  },
+
+  "a card with its replicas does not claim that none leads": async (world) => {
+    const db = { kind: "store", replication: { mode: "leader-follower", replicas: 3 } };
+    const design = { v: 1, duration: "6s", nodes: { users: { kind: "client" }, db }, workload: { users: { loop: "open", to: "db", rate: "10/s" } } };
+    const page = await world.open(`?figure=weak-points&changes=nodes.db.replication.acknowledge%3Dsemi-sync${linkTo(design)}`);
+    const labels = page.locator(".c-map text");
+    await labels.filter({ hasText: "semi-sync" }).waitFor();
+    assert.equal(await labels.filter({ hasText: /^(replica|no primary)$/ }).count(), 0);
+  },
+
   "on a phone, a change is ticked and applied": async (world) => {
-    const page = await reviewed(await world.open(LINK, { viewport: { width: 390, height: 844 }, hasTouch: true }));
+    const page = await reviewed(await world.open(LINK, PHONE));
     await button(page, "Find fixes").tap();
     await page.locator(".c-changes input:checked").first().waitFor();
     await shows(page.locator(".because:not(.is-pending)"), /With the changes/);

@@ -50,11 +50,10 @@ fn results(state: &StateHandle, statement: Html) -> Html {
                 } else {
                     { check_summary(state, summary, is_open) }
                 }
-                { seed_button(state, summary) }
                 if state.shows_weak_points() {
                     { super::weak_points::fixes::button(state) }
                 } else {
-                    { change::fix_button(state) }
+                    { seed_button(state, summary) }{ change::fix_button(state) }
                 }
             </div>
         </section>
@@ -75,7 +74,29 @@ fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
     if let Some(scorecard) = &state.screen.scorecard {
         return super::tiles::draw(state, scorecard, summary, earlier);
     }
-    html! { <div class="c-numbers">{ for state.shown_metrics().into_iter().map(tile) }</div> }
+    numbers(state, state.shown_metrics().into_iter().map(tile).collect())
+}
+
+/// The row of tiles, below its caption. If the weak points cover a run that fails an SLO, the caption leads to that run.
+pub(super) fn numbers(state: &StateHandle, tiles: Html) -> Html {
+    let caption =
+        state.screen.numbers_caption.as_ref().filter(|_| !state.screen.numbers.is_empty());
+    let mut slos = state.screen.scorecard.iter().flat_map(|card| &card.tiles);
+    let explain = slos.find(|tile| tile.is_failed()).map(|tile| {
+        let subject = tile.subject.clone();
+        state.dispatcher().callback(move |_| Action::SelectTile(subject.clone()))
+    });
+    html! {
+        <div class="c-numbers" role={caption.map(|_| "group")} aria-label={caption.cloned()}>
+            { tiles }
+            if let Some(caption) = caption {
+                <p class="c-scope">
+                    { caption }
+                    if let Some(onclick) = explain { <button type="button" {onclick}>{ "See why it fails" }</button> }
+                </p>
+            }
+        </div>
+    }
 }
 
 /// True if a failed check bounds the metric, or the metric counts its violations.
@@ -161,6 +182,10 @@ pub(super) fn check_summary(state: &StateHandle, summary: &Summary, is_open: boo
     let tiles = state.screen.scorecard.iter().flat_map(|card| &card.tiles);
     let mut chips = tiles.filter_map(|tile| tile.check(summary, &current_checks));
     let has_chip = worst.is_some_and(|worst| chips.any(|check| check.id == worst.id));
+    // Beside a statement about another failure, this line would read as the outcome of that failure.
+    if state.shows_weak_points() && (class == "c-passed" || class == "c-failed" && has_chip) {
+        return Html::default();
+    }
     let text = match worst.filter(|_| has_chip) {
         Some(slo) => Some(format!("SLO {}", slo.outcome())),
         None => text,

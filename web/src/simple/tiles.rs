@@ -31,10 +31,11 @@ pub(super) fn draw(
         );
         let subject = tile.subject.clone();
         let onclick = state.dispatcher().callback(move |_| Action::SelectTile(subject.clone()));
+        let is_selected = scorecard.is_selected(tile) && !state.shows_weak_points();
         let chip = check.zip(tile.slo.as_ref()).map(|(check, slo)| chip(state, check, slo, &name));
         html! {
             <div key={index} class="c-measure">
-                <button type="button" {class} data-metric={tile.metric.as_ref().unwrap_or(&tile.subject).clone()} {title} aria-pressed={scorecard.is_selected(tile).to_string()} {onclick}>
+                <button type="button" {class} data-metric={tile.metric.as_ref().unwrap_or(&tile.subject).clone()} {title} aria-pressed={is_selected.to_string()} {onclick}>
                     <span>{ name }</span><b>{ value::draw(text) }</b>
                 </button>
                 { for chip }
@@ -43,7 +44,7 @@ pub(super) fn draw(
     };
     let columns = scorecard.tiles.iter().enumerate().map(column);
     let adder = state.workspace.is_open().then(|| slos::add_button(state));
-    html! { <div class="c-numbers">{ for columns.chain(adder) }</div> }
+    super::results::numbers(state, columns.chain(adder).collect())
 }
 
 /// The bound and the outcome of an SLO. In the workspace, it opens the SLO's form.

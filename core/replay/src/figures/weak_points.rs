@@ -145,6 +145,9 @@ impl Drawing {
         let with_path = self.clone();
         for card in &mut self.cards {
             card.design.involvement = Involvement::None;
+            // The map shows no instant of a run, so it knows no leader.
+            card.design.ranks.fill(String::new());
+            card.design.replicas.iter_mut().for_each(|replica| replica.leads = None);
         }
         for wire in &mut self.wires {
             wire.emphasis = wire.emphasis.min(Emphasis::Usual);

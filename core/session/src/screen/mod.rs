@@ -82,6 +82,8 @@ pub struct Screen {
     pub harm_example: Option<Example>,
     /// The ids of the numbers, the headline first.
     pub numbers: Vec<String>,
+    /// The run that the numbers come from, if the statement is about other runs.
+    pub numbers_caption: Option<String>,
     /// The tiles and the chart of an own design, outside a race.
     pub scorecard: Option<Scorecard>,
     /// The line of the timeline.
@@ -173,6 +175,7 @@ impl Screen {
         let is_current = results.progress != Progress::Aborted;
         Self {
             statement: statement.filter(|_| is_current).unwrap_or(of_run.statement),
+            numbers_caption: results.summary.map(|run| weak_points::caption(view, lesson, run)),
             figure: DIAGRAM.to_owned(),
             weak_points: Some(figure),
             beats: Beats::default(),
@@ -239,6 +242,7 @@ impl Screen {
             },
             topics: Topics::new(view, lesson, topics, &numbers),
             numbers,
+            numbers_caption: None,
             operation: topic
                 .filter(|_| scorecard.is_none())
                 .and_then(|topic| topic.operation.clone()),

@@ -34,10 +34,23 @@ pub(super) fn is_untested(lesson: &Lesson<'_>, summary: &Summary) -> bool {
         && simple_figure(design) == SYSTEM
         && question(design).is_empty()
         && design.outline.tries.is_empty()
-        && design.load_changes == 0
+        && !has_incident(lesson, summary)
         && summary.truncated.is_none()
-        && summary.faults.iter().all(|fault| !fault.is_ever_active())
         && summary.objectives.iter().all(|slo| slo.holds != CheckOutcome::No)
+}
+
+fn has_incident(lesson: &Lesson<'_>, summary: &Summary) -> bool {
+    lesson.design.load_changes > 0 || summary.faults.iter().any(|fault| fault.is_ever_active())
+}
+
+/// Names the run of the numbers, which has neither a cell's failure nor the proposed changes.
+pub(super) fn caption(view: &View, lesson: &Lesson<'_>, summary: &Summary) -> String {
+    let run = if has_incident(lesson, summary) {
+        "With the design's incident"
+    } else {
+        "While nothing fails"
+    };
+    [run, if view.changes.is_empty() { "" } else { ", before the changes" }].concat()
 }
 
 /// The figure that the view asks for, or else the map of an untested design if the view asks for nothing.

@@ -99,13 +99,35 @@ fn after_a_change_the_old_cells_are_dimmed_and_the_worst_runs_first() {
 fn the_load_limit_is_stated_only_for_the_design_that_was_tested() {
     let label = |state: &State| state.weak_points.shown().unwrap().load_limit().unwrap().label;
     let opened = visit_calm("");
-    assert!(label(&opened).starts_with("Holds up to") && !label(&opened).contains("faults"));
+    assert_eq!(label(&opened), "Holds at least 64\u{d7}");
     let dragged = opened.after(set_control("global.latency", "5ms", true));
     assert_eq!(label(&dragged), "Finding the limit\u{2026}");
     let mut design = calm_design();
     design["faults"] = json!([{ "fault": "crash", "target": "api", "at": "5s", "lasts": "5s" }]);
-    let with_incident = visit(&format!("?figure=weak-points#s1={}", pack(&design)));
-    assert!(label(&with_incident).contains("\u{d7} without faults"));
+    design["nodes"]["api"]["threads"] = 1.into();
+    design["slos"] = json!(["p99 <= 50ms"]);
+    let limited = label(&visit(&format!("?figure=weak-points#s1={}", pack(&design))));
+    assert!(limited.starts_with("Holds up to") && limited.contains("\u{d7} without faults"));
+}
+
+#[test]
+fn the_numbers_name_their_run_while_the_statement_is_about_another() {
+    let caption = |state: &State| state.screen.numbers_caption.clone();
+    let opened = visit_calm("");
+    assert_eq!(caption(&opened).unwrap(), "While nothing fails");
+    assert_eq!(caption(&with_timeout(&opened)).unwrap(), "While nothing fails, before the changes");
+    assert_eq!(caption(&act(&opened, WeakPointAction::Watch("api:crash".to_owned()))), None);
+    let with_incident = act(&visit(&own_design()), WeakPointAction::Open(WeakPointFigure::Map));
+    assert_eq!(caption(&with_incident).unwrap(), "With the design's incident");
+}
+
+#[test]
+fn a_cell_has_the_percentage_of_all_requests_that_fail() {
+    let opened = visit_calm("");
+    let percentage = |id| cell(&opened, id).percentage;
+    assert_eq!([percentage("api:crash"), percentage("reviews:slow")], [100, 0]);
+    // Half of the requests are reviews.
+    assert!((40..=60).contains(&percentage("reviews:crash")));
 }
 
 #[test]
