@@ -26,6 +26,19 @@ async function codesOf(world, link) {
   return codes;
 }
 
+/**
+ * A link's screen in one format. Each opening of Share draws a poster.
+ * @param {import("../harness.mjs").World} world
+ * @param {string} link
+ * @param {"block" | "element" | "iframe"} format
+ */
+async function codeOf(world, link, format) {
+  const page = await world.open(link);
+  const code = await shareAs(page, format);
+  await page.close();
+  return format === "block" ? block(unfenced(code)) : withoutScript(code);
+}
+
 /** A promise that holds back the engine, and the function that settles it. */
 function gate() {
   let release;
@@ -53,9 +66,13 @@ async function assertLegible(image) {
  * @param {object} options
  */
 async function labsKeepTheirHeight(world, options) {
-  const codes = [await codesOf(world, "?lab=circuit-breaker&fallback=static&baseline="), await codesOf(world, "?lab=leader-follower&step=2"), await codesOf(world, "?lab=pacelc&step=3")];
+  const codes = [
+    await codeOf(world, "?lab=circuit-breaker&fallback=static&baseline=", "element"),
+    await codeOf(world, "?lab=leader-follower&step=2", "block"),
+    await codeOf(world, "?lab=pacelc&step=3", "element"),
+  ];
   const { held, release } = gate();
-  await onPost({ body: codes[0].element + block(codes[1].block) + codes[2].element, held, options }, async (page) => {
+  await onPost({ body: codes.join(""), held, options }, async (page) => {
     const heights = [];
     for (const index of codes.keys()) {
       await assertLegible(lab(page, index).locator(".cover img"));
@@ -129,7 +146,7 @@ export const tests = {
 
   "an embedded comparison asks a step's question only if it is the step's own": async (world) => {
     for (const [link, count] of [["?lab=circuit-breaker&step=4", 1], ["?lab=circuit-breaker&in-step=2&fallback=static&baseline=", 0]]) {
-      const { iframe } = await codesOf(world, link);
+      const iframe = await codeOf(world, link, "iframe");
       const page = await world.open(/src="[^?]*([^"]*)/.exec(iframe)[1].replaceAll("&amp;", "&"));
       await page.locator(".c-race [data-metric]").first().waitFor();
       assert.equal(await page.locator(".c-question").count(), count, link);
