@@ -112,7 +112,8 @@ fn the_figure_draws_the_read_that_the_evidence_names() {
 
 #[test]
 fn the_evidence_names_the_version_that_the_figure_draws() {
-    let state = visit("?lab=quorum&intro=0");
+    let lab = presets::all().iter().find(|lab| lab.text.contains("\"sloppy\"")).unwrap();
+    let state = visit(&format!("?lab={}&intro=0", lab.id));
     let checks = checks(state.runs.summary().unwrap());
     let check = checks.iter().find(|check| check.id == "linearizable").unwrap();
     let evidence = &check.evidence.unwrap().says;
