@@ -136,7 +136,7 @@ fn tiles_can_omit_the_slo_of_a_known_metric_or_verdict() {
     let block = resolve("lab: start\ntiles: [p50, -p99, -recovers]");
     assert_eq!(block.link.shown("tiles"), Some("p50,-p99,-recovers"));
     let unknown = Block::parse("lab: start\ntiles: [-luck]").unwrap();
-    let errors = unknown.resolve(netsplit_labs::presets::first().text, &[]).err().unwrap();
+    let errors = unknown.resolve(presets::first().text, &[]).err().unwrap();
     assert!(errors[0].to_string().contains("\"luck\""), "{}", errors[0]);
 }
 
