@@ -1,6 +1,6 @@
 //! Tracks executed writes to detect duplicates. A write is identified by its lineage, a key that all its retries share.
 
-use netsplit_base::collections::SortedSet;
+use netsplit_base::collections::UnorderedSet;
 use netsplit_base::random::RandomKey;
 use netsplit_base::sort;
 
@@ -20,9 +20,9 @@ struct SubmittedWrite {
 #[derive(Default)]
 pub(crate) struct WriteExecutions {
     /// Acknowledged writes, by lineage and key.
-    acked_writes: SortedSet<(RandomKey, u32)>,
+    acked_writes: UnorderedSet<(RandomKey, u32)>,
     /// The acknowledged calls to stores that deduplicate the attempts of one call.
-    acked_calls: SortedSet<(RandomKey, u32)>,
+    acked_calls: UnorderedSet<(RandomKey, u32)>,
     submissions: Vec<SubmittedWrite>,
 }
 
