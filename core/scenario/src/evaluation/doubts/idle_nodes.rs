@@ -100,7 +100,7 @@ fn spread(plan: &Plan, scenario: &Scenario, is_selected: &dyn Fn(usize) -> bool)
 }
 
 /// The nodes of a fault's processes and leaders, and the callees of its links.
-fn target_nodes(plan: &Plan, fault: &PlannedFault) -> impl Iterator<Item = u16> {
+pub(super) fn target_nodes(plan: &Plan, fault: &PlannedFault) -> impl Iterator<Item = u16> {
     let shape = &plan.shape;
     let of_processes =
         fault.processes.iter().map(|process| shape.processes[*process as usize].node);

@@ -15,7 +15,7 @@ use netsplit_engine::plan::{
 use netsplit_engine::recording::Recording;
 use netsplit_engine::simulation::outages::measured_downtime;
 
-use super::idle_nodes::IdleNodes;
+use super::idle_nodes::{IdleNodes, target_nodes};
 use crate::assumptions::custom_document;
 use crate::node_kinds::{exposed_periods, transaction_counts};
 use crate::results::Declaration;
@@ -262,7 +262,12 @@ fn no_writes(facts: &EvaluationContext<'_>, document: &Document) -> Option<Strin
     injected_faults(facts.plan).find(|fault| fault.does_something())?;
     let mut stores = (0..shape.traits.len())
         .filter(|node| shape.traits[*node].is_store && shape.peer_routes[*node].is_some());
+    let types = document.value()["requests"].as_object()?;
+    let declares_operation = types.values().any(|it| !it["does"].is_null());
     stores.find_map(|store| {
+        // An author who declares some operations may well mean a read-only store. That matters only to its own faults.
+        let mut hit = injected_faults(facts.plan).flat_map(|it| target_nodes(facts.plan, it));
+        (!declares_operation || hit.any(|node| usize::from(node) == store)).then_some(())?;
         let advice = unset_operations_advice(shape, document, store as u16)?;
         let calls = facts.calls_of(store);
         let name = &shape.topology.nodes[store].name;
