@@ -396,9 +396,11 @@ fn count_clause(
 /// The noun for the occurrences of a harm, and what happens to one and to several.
 fn counted_words(harm: &MeasuredHarm) -> (&'static str, &'static str, &'static str) {
     match (harm.damage, &harm.victim, harm.metric.as_deref()) {
-        (_, Victim::AsyncCalls(..), _) => {
-            ("async call", "fails, so its work may be lost", "fail, so their work may be lost")
-        }
+        (_, Victim::AsyncCalls(..), _) => (
+            "async call",
+            "is never completed, so its work may be lost",
+            "are never completed, so their work may be lost",
+        ),
         (_, _, Some("rows_untold")) => {
             ("committed row", "never gets its event", "never get their event")
         }

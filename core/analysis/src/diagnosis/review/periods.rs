@@ -146,7 +146,9 @@ impl Harmed {
             sums = [0, 1, 2].map(|column| sums[column] + counts[column]);
             let [count, usual, tolerated] = sums;
             let excess = count - (1.0 + NOISE_RATIO) * usual - tolerated;
-            if is_beyond_chance(count, usual) && best.is_none_or(|(max, _)| excess > max) {
+            // A few slow requests of a type that is otherwise spared are its ordinary tail.
+            let is_harm = is_beyond_chance(count, usual) && count > usual + tolerated;
+            if is_harm && best.is_none_or(|(max, _)| excess > max) {
                 best = Some((excess, Instant(index * STEP.0)));
             }
         }
