@@ -70,6 +70,11 @@ pub struct CauseChain {
 }
 
 impl CauseChain {
+    /// True if the harm spreads through held threads or connections.
+    pub(crate) fn has_holders(&self) -> bool {
+        self.causes.iter().any(|cause| is_holding(cause.mechanism))
+    }
+
     /// The text with one more sentence, about a setting that is at fault. It still starts at the root and ends at the victims.
     pub(crate) fn with_setting(&self, setting: &Sentence) -> Sentence {
         self.story.text(self.occasion.as_ref(), Some(setting))
@@ -152,11 +157,12 @@ impl Profile {
         causes.extend(links.exposure.iter().map(|(cause, _)| *cause));
         causes.extend(links.after.iter().map(|(cause, _)| *cause));
         let story = self.describe(id, &main, &links);
+        // A chain that goes on to held threads blames those, and states no missing spare.
+        let is_held = causes.get(1).is_some_and(|next| is_holding(next.mechanism));
+        let spare = self.missing_spare(causes[0], main.harm).filter(|_| !is_held);
         Some(CauseChain {
             subject: id.to_owned(),
-            lone_node: self
-                .missing_spare(causes[0], main.harm)
-                .map(|_| causes[0].place.node(&self.plan.shape)),
+            lone_node: spare.map(|_| causes[0].place.node(&self.plan.shape)),
             starts_at_fault: !barriers::is_outage(causes[0].mechanism)
                 && !self.faults_behind(causes[0], &main.witnesses).is_empty(),
             causes,
@@ -339,6 +345,11 @@ impl Profile {
             after,
         }
     }
+}
+
+/// True if work holds threads or connections while it waits.
+fn is_holding(mechanism: Mechanism) -> bool {
+    matches!(mechanism, Mechanism::HeldThreads | Mechanism::HeldConnections)
 }
 
 /// The most frequent value, and its count.

@@ -161,12 +161,22 @@ impl CauseTotals {
 
     /// The amount of a cause's origin and of every other mechanism at its node, which usually has the same root.
     pub(super) fn related_total(&self, cause: Cause, shape: &Shape) -> f64 {
-        let elsewhere = self.0.iter().filter(|((mechanism, _), _)| {
-            origin_mechanism(*mechanism) != origin_mechanism(cause.mechanism)
-        });
-        let amounts = elsewhere.flat_map(|(_, places)| places.iter());
-        let unrelated = amounts.filter(|(place, _)| place.node(shape) != cause.place.node(shape));
-        self.total() - unrelated.map(|(_, amount)| amount).sum::<f64>()
+        self.total() - self.unrelated_to(cause, shape).total()
+    }
+
+    /// The causes that [`Self::related_total`] leaves out.
+    pub(super) fn unrelated_to(&self, cause: Cause, shape: &Shape) -> Self {
+        let mut others = Self::default();
+        for (&(mechanism, _), places) in &self.0 {
+            for (&place, amount) in places {
+                if origin_mechanism(mechanism) != origin_mechanism(cause.mechanism)
+                    && place.node(shape) != cause.place.node(shape)
+                {
+                    others.add(Cause { mechanism, place }, *amount, shape);
+                }
+            }
+        }
+        others
     }
 
     /// The mechanism that has grown most since `low` within the origin that has grown most, at the place where it has grown most.

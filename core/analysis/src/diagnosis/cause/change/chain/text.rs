@@ -10,13 +10,14 @@ use netsplit_scenario::censoring::{bound_prefix, has_lower_bound};
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::{IS, Piece, Quantity, Sentence};
 
-use super::super::harms::{DOMINANT_RATIO, victims_phrase};
+use super::super::harms::{DOMINANT_RATIO, main_growth, victims_phrase};
 use super::super::latency::LatencyBand;
 use super::super::profile::Profile;
+use super::super::tally::CauseTotals;
 use super::barriers::is_outage;
 use super::holdings::Spread;
 use super::story::{Role, Story};
-use super::{Link, Links, MainCause};
+use super::{Link, Links, MainCause, is_holding};
 use crate::diagnosis::cause::links::is_ordinary;
 
 /// A part of at least this fraction stands for its whole metric.
@@ -186,9 +187,7 @@ impl Profile {
         let mut is_stated = false;
         for (index, &link @ (cause, _)) in chain.iter().enumerate() {
             let next = chain.get(index + 1).map(|(next, _)| *next);
-            let holds = next.is_some_and(|next| {
-                matches!(next.mechanism, Mechanism::HeldThreads | Mechanism::HeldConnections)
-            });
+            let holds = next.is_some_and(|next| is_holding(next.mechanism));
             let late_response = next.and_then(|next| self.late_response_clause(cause, next, main));
             if std::mem::replace(&mut is_stated, late_response.is_some())
                 || spread.absorbs(self, (cause, links.holdings.get(index)), witnesses, &mut clauses)
@@ -292,15 +291,29 @@ impl Profile {
         let is_named = |other: Cause| {
             chain.iter().any(|(cause, _)| cause.place.node(shape) == other.place.node(shape))
         };
-        let rest = 1.0
-            - main.totals.related_total(main.part.cause, &self.plan.shape) / main.totals.total();
         match main.equals[..] {
-            [] => (rest > 1.0 - DOMINANT_RATIO)
-                .then(|| sentence!["other causes account for", Quantity::percent(rest)]),
+            [] => self.second_cause(main, chain),
             [(other, _)] if is_named(other) => None,
             [(other, _)] => Some(sentence!["likewise,", self.state_clause((other, false), &[])?]),
             _ => Some(sentence!["the same goes for", equal_places(main)?]),
         }
+    }
+
+    /// The next largest cause, if the main one leaves much unexplained. A link of the chain is no other cause.
+    fn second_cause(&self, main: &MainCause, chain: &[Link]) -> Option<Sentence> {
+        let shape = &self.plan.shape;
+        let mut others = main.totals.unrelated_to(main.part.cause, shape);
+        for (cause, _) in chain {
+            others = others.unrelated_to(*cause, shape);
+        }
+        let share = |amount: f64| Quantity::percent(amount / main.totals.total());
+        (others.total() > (1.0 - DOMINANT_RATIO) * main.totals.total()).then_some(())?;
+        let named = main_growth(&CauseTotals::default(), &others).and_then(|second| {
+            let state = self.state_clause((second.cause, second.is_exact), &[])?;
+            let amount = others.related_total(second.cause, shape);
+            Some(sentence!["in", share(amount), "of the cases,", state])
+        });
+        named.or_else(|| Some(sentence!["other causes account for", share(others.total())]))
     }
 
     /// The root and the effect, without the links between them.
@@ -331,7 +344,7 @@ impl Profile {
     fn stated_roots<'a>(&self, links: &'a Links) -> &'a [Link] {
         let shape = &self.plan.shape;
         let is_implied = matches!(links.before[..], [(root, _), (next, _), ..]
-            if is_ordinary(root) && matches!(next.mechanism, Mechanism::HeldThreads | Mechanism::HeldConnections) && root.place.node(shape) == next.place.node(shape));
+            if is_ordinary(root) && is_holding(next.mechanism) && root.place.node(shape) == next.place.node(shape));
         &links.before[usize::from(is_implied)..]
     }
 
@@ -365,7 +378,12 @@ impl Profile {
                     "in total",
                     words::activity(delay, at),
                     ", and likewise at",
-                    equal_places(main)?
+                    match main.equals[..] {
+                        [(other @ Cause { place: Place::Process(_), .. }, _)] => {
+                            sentence![self.site((other, false), &[]).node()]
+                        }
+                        _ => sentence![equal_places(main)?],
+                    }
                 ],
             };
             return Some(sentence![requests, reference.shared_need(), "spend", total, activity]);
