@@ -6,6 +6,7 @@
 
 mod arguments;
 mod commands;
+mod cores;
 pub mod embedded;
 mod files;
 mod markdown;

@@ -17,7 +17,7 @@ use serde_json::json;
 use crate::sample::{Sample, property_test};
 
 /// A random architecture with SLOs that its run on seed 1 misses by a little; `None` if no request fails.
-fn failing_design(seed: u64) -> Option<Document> {
+pub(crate) fn failing_design(seed: u64) -> Option<Document> {
     let mut document = architecture(seed);
     let summary = labs::run(&document, 1).summary;
     let availability = summary.metric("availability")?.value.filter(|ratio| *ratio < 0.95)?;

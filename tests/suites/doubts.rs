@@ -1,6 +1,6 @@
 //! No pass has a warning: every doubt decides the outcome of its SLO.
 
-use netsplit_analysis::experiment::other_seeds::{SeedCheck, witness_seed};
+use netsplit_analysis::experiment::other_seeds::SeedCheck;
 use netsplit_base::caveat::CaveatCode;
 use netsplit_base::summary::CheckOutcome::{No, Undecided, Yes};
 use netsplit_base::summary::{CheckOutcome, Summary};
@@ -62,7 +62,11 @@ fn a_guarantee_fails_on_the_first_seed_that_refutes_it() {
         let unlucky =
             (lucky..lucky + 8).find(|seed| run_alone(&text, *seed).summary.outcome() == No);
         let summary = settled(&text, lucky);
-        assert_eq!((summary.outcome(), witness_seed(&summary)), (No, unlucky), "{text}");
+        assert_eq!(
+            (summary.outcome(), summary.objectives[0].failing_seed),
+            (No, unlucky),
+            "{text}"
+        );
         assert!(summary.objectives[0].says.contains(&format!("seed {}:", unlucky.unwrap())));
         assert!(summary.verdicts.iter().any(|verdict| verdict.holds == No));
     }

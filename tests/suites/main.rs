@@ -87,6 +87,8 @@ mod random_keys;
 #[cfg(not(target_arch = "wasm32"))]
 mod real_time;
 #[cfg(not(target_arch = "wasm32"))]
+mod reruns;
+#[cfg(not(target_arch = "wasm32"))]
 mod rollouts;
 #[cfg(not(target_arch = "wasm32"))]
 mod routes;

@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use netsplit_analysis::guidance::advisor::{self, Advice};
-use netsplit_analysis::guidance::{Assessment, Failure, FixReport, Job, Rating, Simulator};
+use netsplit_analysis::guidance::{Assessment, Failure, FixReport, Rating, Simulator};
 use netsplit_analysis::{experiment, guidance};
 use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::{Issues, counted};
@@ -14,8 +14,9 @@ use netsplit_scenario::scenario::{Document, standard_path};
 use netsplit_session::session::checks::outcome_word;
 use serde_json::{Value, json};
 
-use super::study::{assumption_caveats, print_run_caveats, run_jobs};
+use super::study::{LintJobs, assumption_caveats, print_run_caveats};
 use crate::arguments::Lint;
+use crate::cores::AllCores;
 use crate::progress::Progress;
 use crate::report::write_answer;
 use crate::terminal::{Terminal, Tone};
@@ -41,9 +42,8 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let seeds =
         lint.seeds.unwrap_or_else(|| guidance::affordable_seeds(&plan, MEASUREMENT_EVENT_BUDGET));
     let progress = Progress::counter("measuring advice", "runs");
-    let baseline_caveats = OnceLock::new();
-    let run = |jobs: &[Job]| run_jobs(jobs, &progress, &baseline_caveats);
-    let simulator = Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run);
+    let jobs = LintJobs { cores: AllCores(&progress), baseline_caveats: OnceLock::new() };
+    let simulator = Simulator::new(seeds, SEARCH_EVENT_BUDGET, &jobs);
     let skip_reason = (seeds == 0).then_some(match lint.seeds {
         Some(_) => "The simulation was not run (--seeds 0)",
         None => "The simulation was skipped because this scenario is slow to simulate (use --seeds N to run it)",
@@ -59,7 +59,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     }
     let failures = guidance::diagnose(&document, &simulator)?;
     let print = |text: &str| progress.suspend(|| output::print(&output::sanitize(text)));
-    let run_notices = baseline_caveats.get().cloned().unwrap_or_default();
+    let run_notices = jobs.baseline_caveats.get().cloned().unwrap_or_default();
     if lint.json {
         print_run_caveats(&plan, &run_notices);
     } else {

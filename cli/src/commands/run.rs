@@ -4,20 +4,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis, MAX_EVENTS_TO_TRACE};
-use netsplit_analysis::experiment::other_seeds::{SeedCheck, witness_seed};
-use netsplit_analysis::guidance::Job;
+use netsplit_analysis::experiment::other_seeds::SeedCheck;
 use netsplit_base::params::Issues;
-use netsplit_base::summary::CheckOutcome;
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::simulation::{self, Simulation};
 use netsplit_labs::link::Link;
+use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::runner;
 use netsplit_scenario::runner::evaluate;
-use rayon::prelude::*;
 
 use crate::arguments::{Run, max_events};
+use crate::cores::AllCores;
 use crate::progress::Progress;
 use crate::report::{self, Report};
 use crate::{files, output};
@@ -42,25 +42,24 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         simulation = simulation.with_budget(events);
     }
     let is_timed_out = start_deadline_timer(time_limit);
-    let finished_run = simulate(plan, simulation, &is_timed_out);
+    let (finished_run, fault_free) = simulate(plan, simulation, &is_timed_out);
     let mut settled_run = finished_run.clone();
     let mut diagnosis = Diagnosis::default();
     let seed = link.seed;
     let progress = rayon::in_place_scope(|scope| {
         scope.spawn(|_| SeedCheck::settle(&mut settled_run, seed, &is_timed_out));
         if !run.no_diagnosis {
-            diagnosis = diagnose(&link, &finished_run, Depth::Report, &is_timed_out);
+            diagnosis = diagnose(&link, (&finished_run, &fault_free), Depth::Report, &is_timed_out);
         } else if !is_timed_out() {
-            diagnosis = Diagnosis::minimal(&finished_run, seed);
+            diagnosis = Diagnosis::minimal(&finished_run, seed, &fault_free);
         }
         Progress::spinner("trying further seeds")
     });
     drop(progress);
-    if let Some(seed) = witness_seed(&settled_run.summary)
-        && !run.no_diagnosis
-        && run.sample.is_none()
-    {
-        diagnosis.answers = answers_on_seed(&link, seed, &settled_run, &is_timed_out)?;
+    if !run.no_diagnosis && run.sample.is_none() {
+        let answers = answers_on_other_seed(&link, &settled_run.summary, &is_timed_out)?;
+        diagnosis.answers.retain(|answer| answer.slo.is_some() || answers.is_empty());
+        diagnosis.answers.extend(answers);
     }
     let report = Report::new(&settled_run, &scenario, link.seed, diagnosis);
     let write_results = [
@@ -81,19 +80,23 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         .or(report.summary.outcome() == CheckOutcome::Yes)
 }
 
-/// The answers for the SLOs of `settled` that fail on another seed.
-fn answers_on_seed(
+/// The answers for the SLOs of `settled` that fail only on other seeds, on the first of those seeds.
+fn answers_on_other_seed(
     link: &Link,
-    seed: u32,
-    settled: &runner::Run,
+    settled: &Summary,
     is_timed_out: &dyn Fn() -> bool,
 ) -> Result<Vec<Answer>, Issues> {
+    let failed = settled.objectives.iter().filter(|slo| slo.holds == CheckOutcome::No);
+    let failed: Vec<_> = failed.filter_map(|slo| Some((slo.failing_seed?, &slo.want))).collect();
+    let Some(&(seed, _)) = failed.first() else { return Ok(Vec::new()) };
     let link = Link { seed, ..link.clone() };
-    let run = run_with_progress(&link)?;
-    let mut answers = diagnose(&link, &run, Depth::Causes, is_timed_out).answers;
-    let is_failed = |want: &str| settled.summary.violated().any(|failed| failed == want);
-    answers.retain(|answer| answer.slo.as_deref().is_some_and(is_failed));
-    Ok(answers)
+    let (run, fault_free) = run_for_diagnosis(&link)?;
+    let mut diagnosis = Diagnosis::tracing_at_most(&run, seed, f64::INFINITY, is_timed_out);
+    diagnosis.answers.retain(|it| failed.iter().any(|(_, want)| it.slo.as_ref() == Some(want)));
+    diagnosis.fault_free = fault_free;
+    let progress = Progress::counter("diagnosing", "reruns");
+    diagnosis.experiment(&link.document, (&run, seed), &AllCores(&progress), is_timed_out);
+    Ok(diagnosis.answers)
 }
 
 /// Like [`netsplit_scenario::runner::run`], with a progress bar.
@@ -101,6 +104,11 @@ fn answers_on_seed(
 /// # Errors
 /// If the scenario is invalid.
 pub(super) fn run_with_progress(link: &Link) -> Result<runner::Run, Issues> {
+    Ok(run_for_diagnosis(link)?.0)
+}
+
+/// Like [`run_with_progress`], with the fault-free run that the verdicts may have needed.
+pub(super) fn run_for_diagnosis(link: &Link) -> Result<(runner::Run, FaultFreeRuns), Issues> {
     let plan = Arc::new(runner::plan(&link.document)?);
     let simulation = runner::simulation(&plan, link.seed, None);
     Ok(simulate(plan, simulation, &|| false))
@@ -110,11 +118,15 @@ fn simulate(
     plan: Arc<Plan>,
     simulation: Simulation,
     is_timed_out: &dyn Fn() -> bool,
-) -> runner::Run {
+) -> (runner::Run, FaultFreeRuns) {
     let recording = Arc::new(simulate_in_slices(simulation, is_timed_out));
     let _progress = Progress::spinner("checking the run");
-    let summary = evaluate(&EvaluationContext::new(&plan, &recording));
-    runner::Run { plan, recording, summary }
+    let fault_free = FaultFreeRuns::default();
+    let facts = EvaluationContext::new(&plan, &recording);
+    fault_free.offer_to(&facts);
+    let summary = evaluate(&facts);
+    drop(facts);
+    (runner::Run { plan, recording, summary }, fault_free)
 }
 
 /// What a diagnosis is for.
@@ -129,20 +141,19 @@ pub(super) enum Depth {
 /// Finds the trigger, the cause and a fix of each failed SLO.
 pub(super) fn diagnose(
     link: &Link,
-    run: &runner::Run,
+    (run, fault_free): (&runner::Run, &FaultFreeRuns),
     depth: Depth,
     is_timed_out: &dyn Fn() -> bool,
 ) -> Diagnosis {
     let progress = Progress::counter("diagnosing", "reruns");
     let max_events = if depth == Depth::Report { MAX_EVENTS_TO_TRACE } else { f64::INFINITY };
     let mut diagnosis = Diagnosis::tracing_at_most(run, link.seed, max_events, is_timed_out);
-    let run_jobs =
-        |jobs: &[Job]| jobs.par_iter().map(|job| progress.run_step(|| job.run())).collect();
+    diagnosis.fault_free = fault_free.clone();
     let complete = match depth {
         Depth::Report => Diagnosis::review_and_experiment,
         Depth::Causes => Diagnosis::experiment,
     };
-    complete(&mut diagnosis, &link.document, (run, link.seed), &run_jobs, is_timed_out);
+    complete(&mut diagnosis, &link.document, (run, link.seed), &AllCores(&progress), is_timed_out);
     diagnosis
 }
 
@@ -203,7 +214,6 @@ fn start_deadline_timer(limit: Option<Duration>) -> impl Fn() -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netsplit_base::summary::Summary;
     use netsplit_engine::recording::Digest;
     use netsplit_labs::presets;
     use netsplit_scenario::runner;
@@ -216,7 +226,7 @@ mod tests {
     ) -> (Summary, Digest) {
         let plan = Arc::new(runner::plan(document).unwrap());
         let simulation = runner::simulation(&plan, seed, None);
-        let run = simulate(plan, simulation, &start_deadline_timer(limit));
+        let (run, _) = simulate(plan, simulation, &start_deadline_timer(limit));
         (run.summary, run.recording.digest())
     }
 

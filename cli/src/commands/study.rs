@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
+use netsplit_analysis::executor::{Executor, map};
 use netsplit_analysis::experiment::seeds::{Design, Domain, Estimate, RunResults};
 use netsplit_analysis::guidance::Job;
 use netsplit_base::caveat::{Caveat, CaveatCode};
@@ -12,10 +13,9 @@ use netsplit_engine::plan::Plan;
 use netsplit_labs::link::DEFAULT_SEED;
 use netsplit_scenario::runner::caveats::plan_caveats;
 use netsplit_scenario::scenario::Document;
-use rayon::prelude::*;
 
+use crate::cores::AllCores;
 use crate::output;
-use crate::progress::Progress;
 
 /// Warns that the seed from the link or `--seed` is ignored, because the study runs seeds 1 to N.
 pub(super) fn warn_unused_seed(seed: u32, seeds: u32) {
@@ -125,21 +125,32 @@ pub(super) fn run_seed(
     (answers, Some(run_only_caveats(design.plan(), &summary.caveats)))
 }
 
-/// Runs the jobs of `lint` in parallel. Their very first job is the baseline, whose caveats go into `baseline_caveats`.
-pub(super) fn run_jobs(
-    jobs: &[Job],
-    progress: &Progress,
-    baseline_caveats: &OnceLock<Vec<Caveat>>,
-) -> Vec<Summary> {
-    let run = |index: usize, job: &Job| {
-        if index > 0 || baseline_caveats.get().is_some() {
-            return job.run();
-        }
-        let summary = job.run_diagnosed();
-        baseline_caveats.get_or_init(|| run_only_caveats(job.plan(), &summary.caveats));
-        summary
-    };
-    jobs.par_iter().enumerate().map(|(index, job)| progress.run_step(|| run(index, job))).collect()
+/// Runs the jobs of `lint` on all cores. Their very first job is the baseline, whose caveats it keeps.
+pub(super) struct LintJobs<'a> {
+    pub(super) cores: AllCores<'a>,
+    pub(super) baseline_caveats: OnceLock<Vec<Caveat>>,
+}
+
+impl Executor for LintJobs<'_> {
+    fn thread_count(&self) -> usize {
+        self.cores.thread_count()
+    }
+
+    fn for_each(&self, count: usize, task: &(dyn Fn(usize) + Sync)) {
+        self.cores.for_each(count, task);
+    }
+
+    fn run_jobs(&self, jobs: &[Job]) -> Vec<Summary> {
+        map(self, jobs.len(), &|index| {
+            let job = &jobs[index];
+            if index > 0 || self.baseline_caveats.get().is_some() {
+                return job.run();
+            }
+            let summary = job.run_diagnosed();
+            self.baseline_caveats.get_or_init(|| run_only_caveats(job.plan(), &summary.caveats));
+            summary
+        })
+    }
 }
 
 /// Wraps each assumption text in a caveat.

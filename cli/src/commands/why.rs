@@ -21,10 +21,12 @@ use crate::{arguments, report};
 pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
     let link = args.selection.load()?;
     super::study::print_caveats(&link.document);
-    let run = super::run::run_with_progress(&link)?;
+    let (run, fault_free) = super::run::run_for_diagnosis(&link)?;
     let diagnosis = match args.request {
         Some(_) => Diagnosis::of(&run, link.seed),
-        None => super::run::diagnose(&link, &run, super::run::Depth::Causes, &|| false),
+        None => {
+            super::run::diagnose(&link, (&run, &fault_free), super::run::Depth::Causes, &|| false)
+        }
     };
     let caveats = [&run.summary.caveats[..], &diagnosis.caveats].concat();
     super::study::print_run_caveats(&run.plan, &caveats);

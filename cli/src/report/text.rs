@@ -257,7 +257,7 @@ fn bears_on_result(notice: &Caveat, report: &Report) -> bool {
     let needs_explanation =
         slos.is_empty() || slos.iter().any(|slo| slo.holds != CheckOutcome::Yes);
     match notice.code {
-        CaveatCode::Setting | CaveatCode::Truncated => true,
+        CaveatCode::Setting | CaveatCode::Truncated | CaveatCode::Sampled => true,
         CaveatCode::ModelLimit | CaveatCode::PageLimit => false,
         _ => needs_explanation,
     }

@@ -176,3 +176,109 @@ fn a_mechanism_gets_its_own_cure_in_one_setting() {
         assert!(!cause.contains("back/1") && !cause.contains("Other causes"), "{cause}");
     }
 }
+
+#[test]
+fn a_bystander_gets_its_own_cause() {
+    let text = "
+v: 1
+duration: 18s
+requests: { ask: { weight: 1 }, list: { weight: 1 } }
+nodes:
+  users: { kind: client }
+  api: { kind: service, threads: 8, handlers: { ask: [{ call: model }], list: [{ work: 2ms }] } }
+  model: { kind: service, handlers: { any: [{ work: 5ms }] } }
+calls: { users->api: { timeout: 20s }, api->model: { timeout: 2s } }
+workload: { users: { loop: open, to: api, rate: 20/s, mix: { requests: [ask, list] } } }
+faults: [{ fault: pause, target: model, at: 5s, duration: 6s }]
+slos: [availability of ask >= 99%, p99 of list <= 300ms]
+";
+    let output = netsplit_on(text, &["run"]).stdout;
+    let (_, answer) = output.split_once("failed  p99 of list").expect(&output);
+    assert!(answer.contains("Ask requests wait") && answer.contains("threads of api"), "{output}");
+}
+
+#[test]
+fn a_second_cause_is_named_with_its_share() {
+    let text = "
+v: 1
+duration: 12s
+requests: { pay: { weight: 3 }, mail: { weight: 2 } }
+nodes:
+  users: { kind: client }
+  api: { kind: service, handlers: { pay: [{ call: bank }], mail: [{ call: relay }] } }
+  bank: { kind: service }
+  relay: { kind: service }
+workload: { users: { loop: open, to: api, rate: 100/s, arrivals: constant, mix: { requests: [pay, mail] } } }
+faults:
+  - { fault: crash, target: bank, at: 3s, duration: 6s }
+  - { fault: errors, target: relay, at: 3s, duration: 6s, share: 100% }
+slos: [availability >= 99%]
+";
+    let cause = first_answer(text, &[])["cause"].to_string().replace('\u{a0}', " ");
+    let (main, rest) = cause.split_once(". In ").expect(&cause);
+    let (share, second) = rest.split_once(" % of the cases, ").expect(&cause);
+    assert!(main.contains("bank is down") && second.starts_with("relay returns errors"), "{cause}");
+    assert!((35..=45).contains(&share.parse::<u32>().unwrap()), "2 of 5 are mails: {cause}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_slo_that_fails_on_another_seed_is_explained_beside_one_that_fails_here() {
+    let text = "
+v: 1
+duration: 10s
+nodes:
+  users: { kind: client }
+  db: { kind: store, replication: { mode: leader-follower, replicas: 2, lag: 50ms } }
+workload: { users: { loop: open, to: db, rate: 20/s, mix: { reads: 50% } } }
+faults: [{ fault: crash, target: 'leader:db', at: 3s }]
+slos: [availability >= 99.9%, nothing-lost]
+";
+    let mut results = (1..=12)
+        .map(|seed| netsplit_on(text, &["run", "--json", "--seed", &seed.to_string()]).json());
+    let lucky = results.find(|it| it["objectives"][1]["failing_seed"].is_number()).unwrap();
+    let answers = lucky["diagnosis"].as_array().unwrap();
+    let slos: Vec<_> = answers.iter().map(|answer| &answer["slo"]).collect();
+    assert_eq!(slos, ["availability >= 99.9%", "nothing-lost"]);
+    assert!(answers[1]["fix"]["set"].to_string().contains("semi-sync"), "{}", answers[1]);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn the_ordinary_tail_of_a_spared_type_does_not_prolong_a_harm() {
+    let text = "
+v: 1
+duration: 40s
+requests: { pay: { weight: 1 }, list: { weight: 9 } }
+nodes:
+  users: { kind: client }
+  api: { kind: service, threads: 500, handlers: { pay: [{ call: bank }], list: [{ wait: exp(20ms) }] } }
+  bank: { kind: service, threads: 4, handlers: { any: [{ wait: 100ms }] } }
+workload:
+  users: { loop: open, to: api, rate: 100/s, spike: { at: 5s, duration: 5s, rate: 500/s }, mix: { requests: [pay, list] } }
+";
+    for seed in 1..=8 {
+        let result =
+            netsplit_on(text, &["run", "--json", "--no-diagnosis", "--seed", &seed.to_string()])
+                .json();
+        // The queue grows by 10 requests a second for 5 s, and then shrinks by 30.
+        let until = result["impact"]["harms"][0]["sent"][1].as_f64().unwrap();
+        assert!((10.0..=14.0).contains(&until), "seed {seed}: {}", result["impact"]);
+    }
+}
+
+#[test]
+fn a_read_only_store_is_doubted_only_if_writes_may_have_been_forgotten() {
+    let is_doubted = |operation: &str, target: &str| {
+        let text = format!(
+            "v: 1\nduration: 9s\nrequests: {{ browse: {{}}, order: {{ {operation} }} }}\nnodes:\n  users: {{ kind: client }}\n  \
+             api: {{ kind: service, handlers: {{ browse: [{{ call: menus }}], order: [{{ call: orders }}] }} }}\n  \
+             menus: {{ kind: store, replication: {{ mode: leader-follower }} }}\n  orders: {{ kind: store }}\n\
+             workload: {{ users: {{ loop: open, to: api, rate: 80/s, mix: {{ requests: [browse, order] }} }} }}\n\
+             faults: [{{ fault: slow, target: {target}, factor: 2, at: 3s }}]\nslos: [availability >= 99%]\n"
+        );
+        netsplit_on(&text, &["run", "--no-diagnosis"]).stdout.contains("No request wrote to menus")
+    };
+    assert!(is_doubted("", "orders") && is_doubted("operation: write", "menus"));
+    assert!(!is_doubted("operation: write", "orders"));
+}

@@ -115,3 +115,107 @@ slos: [availability >= 95%]
     assert!(fix["set"].to_string().contains("replication.timeout"), "{fix}");
     assert!(cost.starts_with("If the leader of db hangs for") && cost.contains("lost"), "{fix}");
 }
+
+/// An API on a Raft group, whose `replication` has these further keys.
+fn raft_design(keys: &str) -> String {
+    format!(
+        "v: 1\nduration: 30s\nnodes:\n  users: {{ kind: client }}\n  \
+         db: {{ kind: store, replication: {{ mode: raft, {keys} }} }}\n\
+         calls: {{ users->db: {{ timeout: 500ms }} }}\n\
+         workload: {{ users: {{ loop: open, to: db, rate: 30/s }} }}\nslos: [availability >= 97%]\n"
+    )
+}
+
+fn report_of(design: &str, flags: &[&str]) -> CliOutput {
+    run_with_stdin(&[&["report", "-"], flags].concat(), design.as_bytes())
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_cluster_gets_a_third_voter_or_a_shorter_election() {
+    let slow = "election_timeout: 5s, election_spread: 1s, heartbeat: 500ms, first_leader: 1";
+    for (keys, cure) in [("replicas: 2", "replication.replicas=3"), (slow, "election_timeout=")] {
+        let changes = &report_of(&raft_design(keys), &["--json"]).json()["changes"];
+        assert!(changes.to_string().contains(cure), "{keys}: {changes}");
+    }
+}
+
+#[test]
+fn a_quick_failover_is_no_single_point_of_failure() {
+    let flags = ["--fixes", "0", "--fail-on-harm=single-point-of-failure", "--max-events=5000000"];
+    let exit_code = |keys| report_of(&raft_design(keys), &flags).exit_code;
+    assert_eq!([exit_code("replicas: 3"), exit_code("replicas: 2")], [0, 1]);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_tight_load_gets_capacity_at_the_saturated_callee() {
+    let design = "
+v: 1
+duration: 12s
+nodes:
+  users: { kind: client }
+  api: { kind: service, replicas: 3, threads: 200, handlers: { any: [{ call: payments }] } }
+  payments: { kind: service, replicas: 2, threads: 2, handlers: { any: [{ work: exp(20ms) }] } }
+calls: { users->api: { timeout: 1s } }
+workload: { users: { loop: open, to: api, rate: 130/s } }
+slos: [availability >= 99%, p99 <= 500ms]
+";
+    let result = report_of(design, &["--json"]).json();
+    assert_eq!(result["load"]["fills"], "the thread pool of payments");
+    let changes = result["changes"].to_string();
+    assert!(changes.contains("nodes.payments.") && !changes.contains("nodes.api."), "{changes}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn many_zones_still_fit_the_screen() {
+    let zones: Vec<_> = (1..=12).map(|zone| format!("r{}/z{zone}", zone % 4)).collect();
+    let design = format!(
+        "v: 1\nduration: 9s\nnodes:\n  users: {{ kind: client }}\n  \
+         app: {{ kind: service, replicas: 36, zones: [{}] }}\n\
+         calls: {{ users->app: {{ timeout: 1s }} }}\n\
+         workload: {{ users: {{ loop: open, to: app, rate: 100/s }} }}\n",
+        zones.join(", ")
+    );
+    let text = report_of(&design, &[]).stdout;
+    assert!(text.lines().count() <= 32 && !text.contains("\n\n"), "{text}");
+    assert!(zones.iter().all(|zone| text.contains(zone)), "{text}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_earlier_failover_comes_with_replicated_acknowledgements() {
+    let design = "
+v: 1
+duration: 40s
+nodes:
+  users: { kind: client }
+  db: { kind: store, replication: { mode: leader-follower, replicas: 3, acknowledge: async, lag: 20ms, timeout: 10s } }
+calls: { users->db: { timeout: 300ms } }
+workload: { users: { loop: open, to: db, rate: 100/s, mix: { reads: 50% } } }
+faults: [{ fault: crash, target: 'leader:db', at: 10s }]
+slos: [availability >= 99.99%]
+";
+    let answer = &run_with_stdin(&["run", "-", "--json"], design.as_bytes()).json()["diagnosis"][0];
+    let advice = answer["mitigation"].to_string();
+    let is_safe = advice.contains("replication.timeout") && advice.contains("semi-sync");
+    assert!(is_safe && !advice.contains("lost"), "{answer}");
+}
+
+#[test]
+fn ending_the_usual_failures_does_not_make_a_crash_worse() {
+    let design = "
+v: 1
+duration: 15s
+nodes: { users: { kind: client }, db: { kind: store } }
+calls: { users->db: { timeout: 1s } }
+workload: { users: { loop: open, to: db, rate: 50/s, mix: { reads: 100% } } }
+faults: [{ fault: errors, target: db, at: 0s, share: 20% }]
+slos: [availability >= 99%]
+";
+    let result = run_with_stdin(&["run", "-", "--json"], design.as_bytes()).json();
+    let fix = &result["diagnosis"][0]["fix"];
+    assert!(fix["set"].to_string().contains("retry"), "{fix}");
+    assert!(!fix["cost"].to_string().contains("crashes"), "all requests failed before too: {fix}");
+}

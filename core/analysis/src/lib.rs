@@ -10,7 +10,7 @@
 //! | [`guidance`] | the design advisor and the questionnaire (`core/analysis/guide.json`) |
 //! | [`validation`] | comparisons with published figures (`core/analysis/references`) |
 //!
-//! This crate has no threads, clock or I/O: callers schedule the runs and enforce time limits. It does not know other tools' formats
+//! This crate has no threads, clock or I/O: callers [schedule the runs](executor) and enforce time limits. It does not know other tools' formats
 //! or any user interface.
 //!
 //! # Example
@@ -37,7 +37,7 @@
 
 pub mod diagnosis;
 pub mod distinct;
-
+pub mod executor;
 pub mod experiment;
 pub mod guidance;
 pub mod judge;

@@ -4,6 +4,7 @@ use netsplit_analysis::diagnosis::answer::Diagnosis;
 use netsplit_analysis::diagnosis::review::{Impact, Review, ReviewJob};
 use netsplit_analysis::guidance::Job;
 use netsplit_labs::presets;
+use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::evaluation::harm_list::Victim;
 use netsplit_scenario::results::Damage;
 use netsplit_scenario::runner;
@@ -14,7 +15,9 @@ use serde_json::{Value, json};
 use super::{broker_design, design, document, service};
 
 fn impact(scenario: &Value) -> Option<Impact> {
-    Diagnosis::minimal(&labs::run(&document(scenario), 1), 1).review.impact
+    Diagnosis::minimal(&labs::run(&document(scenario), 1), 1, &FaultFreeRuns::default())
+        .review
+        .impact
 }
 
 fn text(scenario: &Value) -> String {
@@ -157,7 +160,7 @@ fn a_failed_async_call_is_lost_work() {
         json!([{ "fault": "crash", "target": "target", "at": "2020ms", "duration": "3s" }]);
     // 20 requests a second for 3 s.
     assert!(
-        text(&scenario).contains("60 async calls from app to target fail"),
+        text(&scenario).contains("60 async calls from app to target are never completed"),
         "{}",
         text(&scenario)
     );
@@ -259,7 +262,10 @@ fn every_stated_ratio_holds_for_its_time_range() {
         scenario["calls"] =
             json!({ "app->target": { "timeout": format!("{}ms", 100 << (seed % 5)) } });
         let run = labs::run(&document(&scenario), seed);
-        let impact = Diagnosis::minimal(&run, seed).review.impact.expect("there is an incident");
+        let impact = Diagnosis::minimal(&run, seed, &FaultFreeRuns::default())
+            .review
+            .impact
+            .expect("there is an incident");
         let text = impact.text.to_string();
         let Some((before, after)) = text.split_once(" % of Order requests") else { continue };
         let stated: f64 =
@@ -288,7 +294,7 @@ fn every_stated_ratio_holds_for_its_time_range() {
 fn a_healthy_design_and_a_lab_have_no_impact() {
     assert_eq!(impact(&broker_design(json!({}), &json!([{ "work": "1ms" }]))), None);
     let lab = labs::run(&presets::first().document(), 1);
-    assert_eq!(Diagnosis::minimal(&lab, 1).review, Review::default());
+    assert_eq!(Diagnosis::minimal(&lab, 1, &FaultFreeRuns::default()).review, Review::default());
 }
 
 #[test]

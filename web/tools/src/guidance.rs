@@ -5,10 +5,11 @@
 use js_sys::Function;
 use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis};
 use netsplit_analysis::diagnosis::fix::words::Remedy;
+use netsplit_analysis::executor::{Executor, Serial};
 use netsplit_analysis::guidance;
 use netsplit_analysis::guidance::guide::{self, Answers};
 use netsplit_analysis::guidance::{
-    Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator, advisor,
+    Assessment, Difference, Failure, FixTrial, Rating, Simulator, advisor,
 };
 use netsplit_analysis::weak_points::{self, DEFAULT_CHANGES, Survey};
 use netsplit_base::params::{Field, Issue, Issues};
@@ -36,10 +37,18 @@ fn with_simulator(
     let try_measure = || {
         let document = scenario.parse()?;
         let seeds = guidance::affordable_seeds(&runner::plan(&document)?, ADVICE_EVENT_BUDGET);
-        let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-        measure(&document, &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run_jobs))
+        measure(&document, &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &Serial))
     };
     to_json_result(try_measure())
+}
+
+/// Executes tasks in turn, and reports each to the page.
+struct InTurn<'a>(&'a dyn Fn());
+
+impl Executor for InTurn<'_> {
+    fn for_each(&self, count: usize, task: &(dyn Fn(usize) + Sync)) {
+        (0..count).map(task).for_each(|()| self.0());
+    }
 }
 
 /// The answers for the failed SLOs that `is_wanted` accepts, with one change for all of them.
@@ -51,8 +60,7 @@ fn answers(
 ) -> Vec<Answer> {
     let mut diagnosis = Diagnosis::of(run, seed);
     diagnosis.answers.retain(is_wanted);
-    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).inspect(|_| on_run()).collect();
-    diagnosis.experiment(document, (run, seed), &run_jobs, &|| false);
+    diagnosis.experiment(document, (run, seed), &InTurn(on_run), &|| false);
     diagnosis.answers
 }
 
@@ -150,10 +158,13 @@ pub fn find_changes(scenario: &str, seed: u32, on_run: &Function) -> Result<Stri
     let propose = |survey: Survey| {
         let cells = survey.incidents().iter().map(|incident| survey.cell(incident));
         let cells: Vec<_> = cells.inspect(|_| on_run()).collect();
-        let in_turn =
-            |count, job: &(dyn Fn(usize) + Sync)| (0..count).map(job).for_each(|()| on_run());
-        let changes =
-            weak_points::changes(&survey, &cells, &survey.load(), DEFAULT_CHANGES, &in_turn);
+        let changes = weak_points::changes(
+            &survey,
+            &cells,
+            &survey.load(),
+            DEFAULT_CHANGES,
+            &InTurn(&on_run),
+        );
         let changes = changes.iter().map(|change| ProposedChange {
             text: page_text(&change.text),
             gain: page_text(&change.gain),

@@ -133,7 +133,7 @@ mod tests {
     fn a_test_in_a_target_without_tests_is_reported() {
         let files = [("src/lib.rs", "mod a;"), ("src/a.rs", "mod tests { #[test] fn f() {} }")];
         assert_eq!(reported_files(false, &files), ["src/a.rs"]);
-        assert_eq!(reported_files(true, &files), [] as [std::string::String; 0]);
+        assert_eq!(reported_files(true, &files), [] as [String; 0]);
     }
 
     #[test]

@@ -41,6 +41,7 @@ struct StoredHarm {
     #[serde(flatten)]
     victim: serde_json::Map<String, serde_json::Value>,
     value: Option<f64>,
+    usual: Option<f64>,
     count: Option<f64>,
     share: f64,
 }
@@ -59,6 +60,7 @@ impl StoredHarm {
             victim: requests.or(name("topic").map(Victim::Topic)).or(call).unwrap_or(Victim::Other),
             metric: self.metric.clone(),
             value: self.value.or(self.count).unwrap_or_default(),
+            usual: self.usual.unwrap_or_default(),
             share: self.share,
         }
     }

@@ -14,6 +14,7 @@ use netsplit_labs::link::Link;
 use rayon::prelude::*;
 
 use crate::arguments::Report;
+use crate::cores::AllCores;
 use crate::output;
 use crate::progress::Progress;
 use baseline::Baseline;
@@ -62,12 +63,9 @@ impl<'a> Findings<'a> {
         );
         progress.clear();
         let progress = Progress::counter("testing changes", "experiments");
-        let on_all_cores = |count: usize, job: &(dyn Fn(usize) + Sync)| {
-            let indices = (0..count).into_par_iter().with_max_len(1);
-            indices.for_each(|index| progress.run_step(|| job(index)));
-        };
         let usual = &cells[..survey.incidents().len()];
-        let changes = weak_points::changes(survey, usual, &load, options.fixes, &on_all_cores);
+        let changes =
+            weak_points::changes(survey, usual, &load, options.fixes, &AllCores(&progress));
         Self { options, survey, cells, load, changes }
     }
 

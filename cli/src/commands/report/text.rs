@@ -1,7 +1,7 @@
 //! The table for a terminal, and as Markdown.
 
 use netsplit_analysis::distinct::distinct;
-use netsplit_analysis::weak_points::{Cell, FailureMode, Row, State, Table, Untested};
+use netsplit_analysis::weak_points::{Cell, FailureMode, Part, Row, State, Table, Untested};
 use netsplit_formats::run_export::markdown_text;
 use netsplit_scenario::sentence::Sentence;
 
@@ -11,6 +11,9 @@ use crate::report::set_flags;
 use crate::terminal::{MAX_WIDTH, Terminal, Tone};
 
 const INDENT: &str = "  ";
+
+/// The most lines without `--verbose`, besides one for each node.
+const MAX_LINES: usize = 30;
 
 /// The most reasons of a gate that are printed without `--verbose`.
 const MAX_GATE_LINES: usize = 5;
@@ -32,31 +35,59 @@ fn lacks_changes(findings: &Findings<'_>, table: &Table<'_>) -> bool {
     findings.options.fixes > 0 && findings.changes.is_empty() && table.worst().is_some()
 }
 
+/// A report's level of detail.
+#[derive(Clone, Copy)]
+struct Layout {
+    is_dense: bool,
+    /// The most zones and regions that get a row. The others are only named.
+    max_areas: usize,
+}
+
+/// The first layout that fits one screen, which grows by a line for each node.
 pub(super) fn plain(findings: &Findings<'_>, gate_reasons: &[String]) -> String {
-    let (table, is_verbose) = (findings.table(), findings.options.verbose);
-    let mut out = Terminal::for_stdout().wrapped();
+    let table = findings.table();
+    let headline = headline(findings, &table);
+    let max_lines = MAX_LINES + findings.survey.calm().topology.nodes.len();
+    let lay_out = |layout| lay_out(findings, (&table, &headline), gate_reasons, layout).finish();
+    let mut text = lay_out(Layout { is_dense: false, max_areas: usize::MAX });
+    for max_areas in [usize::MAX, 6, 3, 1] {
+        if !findings.options.verbose && text.lines().count() > max_lines {
+            text = lay_out(Layout { is_dense: true, max_areas });
+        }
+    }
+    text
+}
+
+fn lay_out(
+    findings: &Findings<'_>,
+    (table, headline): (&Table<'_>, &Sentence),
+    gate_reasons: &[String],
+    layout: Layout,
+) -> Terminal {
+    let is_verbose = findings.options.verbose;
+    let mut out = Terminal::for_stdout().wrapped().dense(layout.is_dense);
     if let Some(title) = findings.survey.design().value()["title"].as_str() {
         out.paragraph("", Tone::Strong, title, "");
         out.blank_line();
     }
-    out.paragraph(INDENT, Tone::Plain, "", &headline(findings, &table).unbreakable());
+    out.paragraph(INDENT, Tone::Plain, "", &headline.unbreakable());
     out.blank_line();
-    write_rows(&mut out, &table);
+    write_rows(&mut out, table, layout.max_areas);
     out.blank_line();
     out.paragraph(INDENT, Tone::Plain, "", &table.legend());
-    for reason in untested_reasons(&table) {
+    for reason in untested_reasons(table) {
         out.paragraph(INDENT, Tone::Warning, "Not tested: ", reason);
     }
     out.blank_line();
     out.paragraph(INDENT, Tone::Strong, "Load: ", &findings.load.text.unbreakable());
     out.blank_line();
     write_changes(&mut out, findings);
-    if lacks_changes(findings, &table) {
+    if lacks_changes(findings, table) {
         out.paragraph(INDENT, Tone::Plain, "", NO_CHANGE);
     }
     out.blank_line();
     if is_verbose {
-        write_causes(&mut out, findings, &table);
+        write_causes(&mut out, findings, table);
     }
     for caveat in findings.survey.caveats() {
         out.paragraph(INDENT, Tone::Warning, "notice: ", &caveat.to_string());
@@ -71,7 +102,7 @@ pub(super) fn plain(findings: &Findings<'_>, gate_reasons: &[String]) -> String 
     if gate_reasons.len() > shown {
         out.unwrapped_line(&format!("--verbose prints {} more.", gate_reasons.len() - shown));
     }
-    out.finish()
+    out
 }
 
 fn untested_reasons(table: &Table<'_>) -> Vec<&'static str> {
@@ -80,9 +111,17 @@ fn untested_reasons(table: &Table<'_>) -> Vec<&'static str> {
 }
 
 /// Writes the rows with a harm or a doubt, and then only the names of the others.
-fn write_rows(out: &mut Terminal, table: &Table<'_>) {
+fn write_rows(out: &mut Terminal, table: &Table<'_>, max_areas: usize) {
     let is_sound = |row: &Row<'_>| row.cells.iter().flatten().all(|it| it.state == State::NoHarm);
-    let (sound, rows): (Vec<_>, Vec<_>) = table.rows().into_iter().partition(is_sound);
+    let (sound, mut rows): (Vec<_>, Vec<_>) = table.rows().into_iter().partition(is_sound);
+    let mut area_count = 0;
+    let is_surplus = |row: &mut Row<'_>| {
+        let mut parts = row.cells.iter().flatten().map(|cell| &cell.incident.key.part);
+        let is_area = parts.any(|part| !matches!(part, Part::Node(_)));
+        area_count += usize::from(is_area);
+        is_area && area_count > max_areas
+    };
+    let surplus: Vec<_> = rows.extract_if(.., is_surplus).collect();
     let words = |cell: Option<&Cell>| match cell {
         None => String::new(),
         Some(cell) if cell.state == State::NoHarm => "no harm".to_owned(),
@@ -102,9 +141,10 @@ fn write_rows(out: &mut Terminal, table: &Table<'_>) {
     if !rows.is_empty() {
         out.verbatim(&grid.text());
     }
-    if !sound.is_empty() {
-        let labels: Vec<_> = sound.iter().map(|row| row.label).collect();
-        out.paragraph(INDENT, Tone::Good, "No harm: ", &labels.join(", "));
+    let named = [(surplus, Tone::Warning, "Rows in --verbose: "), (sound, Tone::Good, "No harm: ")];
+    for (rows, tone, heading) in named.into_iter().filter(|(rows, ..)| !rows.is_empty()) {
+        let labels: Vec<_> = rows.iter().map(|row| row.label).collect();
+        out.paragraph(INDENT, tone, heading, &labels.join(", "));
     }
 }
 

@@ -11,6 +11,7 @@ use netsplit_scenario::assumptions::custom_document;
 use netsplit_scenario::cause::{Cause, Harm};
 use netsplit_scenario::editing::change;
 use netsplit_scenario::evaluation::defaults::{default_notices, symptom_ids};
+use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::sentence::Sentence;
@@ -26,7 +27,8 @@ use super::sliced::RunDiagnosis;
 use super::trigger::{ClearedFaults, Triggers};
 use super::{Findings, diagnose};
 use crate::diagnosis::{CauseChain, Profile};
-use crate::guidance::simulator::{Job, Simulator};
+use crate::executor::{Executor, Serial};
+use crate::guidance::simulator::Simulator;
 use netsplit_scenario::runner;
 
 /// The most events that [`Diagnosis::of`] repeats with tracing.
@@ -47,6 +49,8 @@ pub struct Diagnosis {
     pub caveats: Vec<Caveat>,
     /// The impact of the incidents.
     pub review: Review,
+    /// The runs without faults that the evaluation of the run has simulated. The reruns take them from here.
+    pub fault_free: FaultFreeRuns,
     profile: Option<Profile>,
 }
 
@@ -105,20 +109,21 @@ impl Diagnosis {
         } else {
             Vec::new()
         };
-        Self { answers, caveats, profile, review: Review::default() }
+        Self { answers, caveats, profile, ..Self::default() }
     }
 
     /// Finds the triggers of each failed SLO in [`Self::answers`], and one fix, by experiment. `run` must be the run of `document` that was diagnosed.
     ///
-    /// `run_jobs` executes the reruns. The search also ends once `is_cancelled` returns true.
+    /// `executor` executes the reruns. The search also ends once `is_cancelled` returns true.
     pub fn experiment(
         &mut self,
         document: &Document,
         (run, seed): (&Run, u32),
-        run_jobs: &dyn Fn(&[Job]) -> Vec<Summary>,
+        executor: &dyn Executor,
         is_cancelled: &dyn Fn() -> bool,
     ) {
-        let simulator = Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, run_jobs);
+        let simulator =
+            Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, executor).reusing(&self.fault_free);
         self.experiment_with(document, (run, seed), simulator, is_cancelled);
     }
 
@@ -127,18 +132,18 @@ impl Diagnosis {
         &mut self,
         document: &Document,
         (run, seed): (&Run, u32),
-        run_jobs: &dyn Fn(&[Job]) -> Vec<Summary>,
+        executor: &dyn Executor,
         is_cancelled: &dyn Fn() -> bool,
     ) {
-        let simulator = Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, run_jobs);
+        let simulator =
+            Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, executor).reusing(&self.fault_free);
         self.review = Review::of((run, seed), &simulator, is_cancelled);
         self.experiment_with(document, (run, seed), simulator, is_cancelled);
     }
 
     /// The least that a report needs: the notices about defaults, and the Impact.
-    pub fn minimal(run: &Run, seed: u32) -> Self {
-        let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-        let simulator = Simulator::new(1, EXPERIMENT_EVENT_BUDGET, &run_jobs);
+    pub fn minimal(run: &Run, seed: u32, fault_free: &FaultFreeRuns) -> Self {
+        let simulator = Simulator::new(1, EXPERIMENT_EVENT_BUDGET, &Serial).reusing(fault_free);
         let review = Review::of((run, seed), &simulator, &|| false);
         Self { caveats: default_caveats(run, seed), review, ..Self::default() }
     }
@@ -239,7 +244,10 @@ impl Answer {
             [self, other].map(|answer| answer.remedy.change().map(|change| &change.set));
         let wrong_data =
             |answer: &Self| answer.cause.as_ref()?.harm.filter(|it| *it < Harm::Failures);
+        // Work that suffers because other work holds its threads has a cause of its own.
+        let is_held_up = |answer: &Self| answer.cause.as_ref().is_some_and(CauseChain::has_holders);
         self.triggers.paths == other.triggers.paths
+            && (is_held_up(self) || !is_held_up(other))
             && wrong_data(self) == wrong_data(other)
             && root(self) == root(other)
             && settings == other_settings

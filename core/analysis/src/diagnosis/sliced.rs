@@ -10,12 +10,12 @@ use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 
 use super::TRIGGER_BUDGET_RATIO;
-use super::cause::change::{CauseChain, FocusedProfiler};
+use super::cause::change::{CauseChain, FocusedProfiler, Profile};
 use super::check::Check;
 use super::sliced_reruns::SlicedReruns;
 use super::trigger::{ClearedFaults, TriggerSearch, Triggers};
 use crate::diagnosis::answer::{EXPERIMENT_EVENT_BUDGET, MAX_EVENTS_TO_TRACE};
-use crate::experiment::store::RunStore;
+use crate::experiment::store::{Detail, RunKey, RunStore};
 
 /// Why a run fails its first failed SLO, or else has its worst symptom.
 #[derive(Clone, Debug)]
@@ -44,26 +44,27 @@ impl RunDiagnosis {
 /// A [`RunDiagnosis`] in progress.
 pub struct DiagnosisJob {
     run: Run,
-    seed: u32,
+    key: RunKey,
     symptoms: Vec<String>,
     profiler: Option<FocusedProfiler>,
-    is_traced: bool,
+    profile: Option<Profile>,
     reruns: SlicedReruns,
 }
 
 impl DiagnosisJob {
-    /// Starts the diagnosis; `None` if the run has no symptom.
-    pub fn new(run: Run, seed: u32) -> Option<Self> {
+    /// Starts the diagnosis; `None` if the run has no symptom. Its traced rerun also gives the store the run's [`Detail::Profile`].
+    pub fn new(run: Run, key: &RunKey, store: &mut RunStore) -> Option<Self> {
         let symptoms =
             symptom_ids(&EvaluationContext::new(&run.plan, &run.recording), &run.summary);
-        (!symptoms.is_empty()).then(|| Self {
-            profiler: FocusedProfiler::new(&run, seed, &symptoms, MAX_EVENTS_TO_TRACE),
-            is_traced: false,
-            run,
-            seed,
-            symptoms,
-            reruns: SlicedReruns::default(),
-        })
+        symptoms.first()?;
+        let needs_profile = store.peek(key, Detail::Profile).is_none();
+        let profiler = FocusedProfiler::new(&run, key.seed, &symptoms, MAX_EVENTS_TO_TRACE);
+        let profiler = profiler.map(|it| if needs_profile { it.with_whole_run() } else { it });
+        if profiler.is_some() {
+            store.count_simulation();
+        }
+        let reruns = SlicedReruns::default();
+        Some(Self { run, key: key.clone(), symptoms, profiler, profile: None, reruns })
     }
 
     /// Simulates up to `events` events, and returns the diagnosis once it is complete. `document` must be the design of the run.
@@ -73,8 +74,11 @@ impl DiagnosisJob {
         events: u32,
         store: &mut RunStore,
     ) -> Option<RunDiagnosis> {
-        if let Some(profiler) = self.profiler.as_mut().filter(|_| !self.is_traced) {
-            self.is_traced = profiler.advance(events) == Progress::Ended;
+        if self.profiler.is_some() {
+            let traced = self.profiler.take_if(|it| it.advance(events) == Progress::Ended);
+            let (profile, of_whole_run) = traced?.finish();
+            self.profile = Some(profile);
+            store.insert_profile(&self.key, of_whole_run?);
             return None;
         }
         if self.reruns.advance(events, store) == Progress::Running {
@@ -101,7 +105,7 @@ impl DiagnosisJob {
                 document,
                 plan,
                 summary,
-                seed: self.seed,
+                seed: self.key.seed,
                 rerun: &rerun,
             };
             let triggers = search.run().unwrap_or_default();
@@ -111,7 +115,7 @@ impl DiagnosisJob {
     }
 
     fn finish(&mut self, failures: &[(Check, Triggers)]) -> RunDiagnosis {
-        let profile = self.profiler.take().map(FocusedProfiler::finish);
+        let profile = self.profile.take();
         let cleared = failures
             .iter()
             .map(|(check, triggers)| (check.id().to_owned(), triggers.cleared.clone()));

@@ -266,13 +266,6 @@ impl SeedFindings {
     }
 }
 
-/// The seed on which to diagnose a settled summary, if its SLOs fail only on other seeds.
-pub fn witness_seed(summary: &Summary) -> Option<u32> {
-    let failed = summary.objectives.iter().filter(|slo| slo.holds == CheckOutcome::No);
-    let seeds: Option<Vec<_>> = failed.map(|slo| slo.failing_seed).collect();
-    seeds?.first().copied()
-}
-
 /// A guarantee that the run meets is tried even if it is in doubt, because a failure says more.
 fn reason(plan: &Plan, summary: &Summary, goal: &Slo, result: &ObjectiveResult) -> Option<Reason> {
     let has_passed = result.holds == CheckOutcome::Yes;

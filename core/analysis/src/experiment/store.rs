@@ -20,6 +20,7 @@ use netsplit_replay::figures::Figure;
 use netsplit_replay::figures::cursor::Query;
 use netsplit_replay::replay::{Replay, narration};
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::evaluation::harm_list::{HarmList, Work};
 use netsplit_scenario::evaluation::incident::is_incident_metric;
 use netsplit_scenario::runner::{evaluate, evaluate_trial};
@@ -250,6 +251,7 @@ pub struct RunStore {
     pinned: Option<RunKey>,
     skips_incidents: bool,
     simulation_count: u32,
+    pub(crate) fault_free: FaultFreeRuns,
 }
 
 impl RunStore {
@@ -363,8 +365,17 @@ impl RunStore {
         self.entry(key).measured.clone()
     }
 
+    pub(crate) fn has_measured(&self, key: &RunKey) -> bool {
+        self.find(key).is_some_and(|run| run.measured.is_some())
+    }
+
     pub(crate) fn insert_measured(&mut self, key: &RunKey, run: Arc<MeasuredRun>) {
         self.entry(key).measured = Some(run);
+        self.trim();
+    }
+
+    pub(crate) fn insert_profile(&mut self, key: &RunKey, profile: Profile) {
+        self.entry(key).profile = Some(Arc::new(profile));
         self.trim();
     }
 
@@ -408,6 +419,11 @@ impl RunStore {
         self.simulation_count
     }
 
+    /// Counts a traced rerun that a job simulates for this store.
+    pub(crate) fn count_simulation(&mut self) {
+        self.simulation_count += 1;
+    }
+
     fn find(&self, key: &RunKey) -> Option<&StoredRun> {
         self.runs.iter().rfind(|(other, _)| other == key).map(|(_, run)| run)
     }
@@ -432,6 +448,9 @@ impl RunStore {
                 Stage::Profile(Box::new(Profiler::new(plan, recording, summary.clone(), seed)))
             }
             Some((Some(recorded), _)) => Stage::Evaluate(Arc::clone(&recorded.recording)),
+            _ if !is_traced && let Some(recording) = self.fault_free.find(&run.plan, seed) => {
+                Stage::Evaluate(recording)
+            }
             _ => {
                 let level = if is_traced { Level::Full } else { Level::Totals };
                 let plan = Arc::clone(&run.plan);
@@ -448,12 +467,18 @@ impl RunStore {
         task.stage = match task.stage {
             Stage::Simulate(mut simulation) => match simulation.advance(events) {
                 Progress::Running => Stage::Simulate(simulation),
-                Progress::Ended => Stage::Evaluate(Arc::new(simulation.finish())),
+                Progress::Ended => {
+                    let (PlannedRun { key, plan }, recording) =
+                        (&task.run, simulation.finish().into());
+                    if detail == Detail::Harms && !task.is_traced && key.stopped_after.is_none() {
+                        self.fault_free.insert(plan, key.seed, &recording);
+                    }
+                    Stage::Evaluate(recording)
+                }
             },
             Stage::Profile(mut profiler) => {
                 if profiler.advance(events) == Progress::Ended {
-                    self.entry(&task.run.key).profile = Some(Arc::new(profiler.finish()));
-                    self.trim();
+                    self.insert_profile(&task.run.key, profiler.finish());
                     return None;
                 }
                 Stage::Profile(profiler)
@@ -480,6 +505,7 @@ impl RunStore {
     fn evaluate(&mut self, run: &PlannedRun, recording: &Recording, detail: Detail) {
         let needs_summary = detail >= Detail::Summary;
         let facts = EvaluationContext::new(&run.plan, recording);
+        self.fault_free.offer_to(&facts);
         let source = &run.plan.source;
         let shows_incident =
             !source.is_lab || source.shown_metrics.iter().any(|id| is_incident_metric(id));

@@ -8,16 +8,16 @@ use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::Level;
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::evaluation::harm_list::HarmList;
 use netsplit_scenario::runner::evaluate_trial;
-use netsplit_scenario::runner::record;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::settings::{Role, Setting};
 use netsplit_scenario::scenario::value_at;
 
 use super::measurements::Measurements;
+use crate::executor::Executor;
 use crate::experiment;
 use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{PlannedRun, RunKey, RunStore};
@@ -33,10 +33,11 @@ pub(crate) fn planning_events(key: &RunKey) -> u64 {
 }
 
 /// A simulation run to execute: a compiled scenario and a seed.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Job {
     plan: Arc<Plan>,
     seed: u32,
+    fault_free: FaultFreeRuns,
     /// Filled in by [`Job::run`]. It is shared because the caller-supplied runner returns only the summary.
     measurements: Arc<OnceLock<Arc<Measurements>>>,
 }
@@ -103,8 +104,9 @@ impl Job {
 
     /// Runs the simulation on the current thread, and returns its results.
     pub fn run(&self) -> Summary {
-        let recording = record(&self.plan, self.seed, Level::Totals);
+        let recording = self.fault_free.record(&self.plan, self.seed);
         let facts = EvaluationContext::new(&self.plan, &recording);
+        self.fault_free.offer_to(&facts);
         skip_fault_free_run(&facts);
         let summary = evaluate_trial(&facts);
         self.measurements.get_or_init(|| Arc::new(Measurements::of(&facts)));
@@ -120,13 +122,14 @@ impl Job {
     }
 }
 
-/// Simulates scenarios on a fixed set of seeds, and caches the results. A caller-supplied function executes the runs, and may do so in
-/// parallel.
+/// Simulates scenarios on a fixed set of seeds, and caches the results.
 pub struct Simulator<'a> {
     seeds: u32,
     event_budget: f64,
-    run_jobs: &'a dyn Fn(&[Job]) -> Vec<Summary>,
+    pub(crate) executor: &'a dyn Executor,
     store: RefCell<RunStore>,
+    /// The runs of the last [`Self::prefetch`]. Each is charged and stored only once it is asked for.
+    prefetched: RefCell<Vec<(RunKey, Arc<Run>)>>,
     spent_events: Cell<u64>,
     first_seed: u32,
 }
@@ -143,17 +146,27 @@ pub(crate) struct Sample {
 impl<'a> Simulator<'a> {
     /// Creates a simulator that runs each scenario on seeds `1..=seeds`.
     ///
-    /// `run` must call [`Job::run`] on each job and return the summaries in the same order. A search for a fix stops after about `budget`
-    /// simulated events.
-    pub fn new(seeds: u32, budget: f64, run: &'a dyn Fn(&[Job]) -> Vec<Summary>) -> Self {
+    /// A search for a fix stops after about `budget` simulated events.
+    pub fn new(seeds: u32, budget: f64, executor: &'a dyn Executor) -> Self {
         Self {
             seeds,
             event_budget: budget,
-            run_jobs: run,
+            executor,
             store: RefCell::default(),
+            prefetched: RefCell::default(),
             spent_events: Cell::new(0),
             first_seed: 1,
         }
+    }
+
+    /// Takes the fault-free runs that the evaluation of a finished run has simulated.
+    pub(crate) fn reusing(mut self, fault_free: &FaultFreeRuns) -> Self {
+        self.store.get_mut().fault_free = fault_free.clone();
+        self
+    }
+
+    pub(crate) fn fault_free(&self) -> FaultFreeRuns {
+        self.store.borrow().fault_free.clone()
     }
 
     /// Starts the seeds at that of a finished run of `document`, and reuses that run.
@@ -191,7 +204,7 @@ impl<'a> Simulator<'a> {
     }
 
     pub(crate) fn has_run(&self, document: &Document, seed: u32) -> bool {
-        self.store.borrow_mut().measured(&key_of(document, seed)).is_some()
+        self.store.borrow().has_measured(&key_of(document, seed))
     }
 
     /// Runs a design on all seeds.
@@ -219,37 +232,82 @@ impl<'a> Simulator<'a> {
         documents.iter().zip(planned).map(sample).collect()
     }
 
+    /// Simulates the first of `designs` together with those that may be needed next, one for each thread. It changes no result and no budget.
+    pub(crate) fn prefetch(&self, designs: &mut dyn Iterator<Item = Document>, seed: u32) {
+        let thread_count = self.executor.thread_count();
+        if thread_count < 2 {
+            return;
+        }
+        let mut planned = Vec::new();
+        for (index, design) in designs.map(|it| without_lesson(&it)).enumerate() {
+            let key = RunKey::of(&design, seed);
+            let is_known =
+                self.store.borrow().has_measured(&key) || self.prefetched(&key).is_some();
+            if is_known && index == 0 {
+                return;
+            }
+            let plan = (!is_known).then(|| runner::plan(&design).ok()).flatten();
+            planned.extend(plan.map(|plan| PlannedRun { key, plan: plan.into() }));
+            if planned.len() == thread_count {
+                break;
+            }
+        }
+        let runs = self.simulate(&planned.iter().collect::<Vec<_>>());
+        self.prefetched.replace(planned.into_iter().map(|run| run.key).zip(runs).collect());
+    }
+
+    fn prefetched(&self, key: &RunKey) -> Option<Arc<Run>> {
+        let runs = self.prefetched.borrow();
+        runs.iter().find(|(other, _)| other == key).map(|(_, run)| Arc::clone(run))
+    }
+
     fn plan(&self, document: &Document, seed: u32) -> Result<PlannedRun, Issues> {
         let design = without_lesson(document);
         let key = RunKey::of(&design, seed);
-        if let Some(run) = self.store.borrow_mut().measured(&key) {
-            return Ok(PlannedRun { key, plan: Arc::clone(&run.plan) });
-        }
-        self.charge(planning_events(&key));
-        Ok(PlannedRun { key, plan: Arc::new(runner::plan(&design)?) })
+        let known = self.store.borrow_mut().measured(&key).or_else(|| {
+            self.charge(planning_events(&key));
+            self.prefetched(&key)
+        });
+        let plan = match known {
+            Some(run) => Arc::clone(&run.plan),
+            None => Arc::new(runner::plan(&design)?),
+        };
+        Ok(PlannedRun { key, plan })
     }
 
     /// Takes each run from the store, or else simulates it.
     fn complete(&self, planned: &[PlannedRun]) -> Vec<Arc<Run>> {
-        let mut store = self.store.borrow_mut();
-        let mut runs: Vec<_> = planned.iter().map(|run| store.measured(&run.key)).collect();
-        let missing: Vec<_> =
-            planned.iter().zip(&mut runs).filter(|(_, run)| run.is_none()).collect();
-        let to_job = |run: &PlannedRun| Job {
+        let stored = |run: &PlannedRun| self.store.borrow_mut().measured(&run.key);
+        let stored: Vec<_> = planned.iter().map(stored).collect();
+        let missing = planned
+            .iter()
+            .zip(&stored)
+            .filter(|(planned, run)| run.is_none() && self.prefetched(&planned.key).is_none());
+        let missing: Vec<_> = missing.map(|(planned, _)| planned).collect();
+        let mut simulated = self.simulate(&missing).into_iter();
+        let mut add = |planned: &PlannedRun| {
+            let run = self.prefetched(&planned.key).or_else(|| simulated.next())?;
+            self.charge(run.events);
+            self.store.borrow_mut().insert_measured(&planned.key, Arc::clone(&run));
+            Some(run)
+        };
+        let runs = planned.iter().zip(stored);
+        runs.filter_map(|(planned, run)| run.or_else(|| add(planned))).collect()
+    }
+
+    fn simulate(&self, planned: &[&PlannedRun]) -> Vec<Arc<Run>> {
+        let to_job = |run: &&PlannedRun| Job {
             plan: Arc::clone(&run.plan),
             seed: run.key.seed,
+            fault_free: self.fault_free(),
             measurements: Arc::default(),
         };
-        let jobs: Vec<_> = missing.iter().map(|(run, _)| to_job(run)).collect();
-        for (((planned, slot), job), summary) in
-            missing.into_iter().zip(&jobs).zip((self.run_jobs)(&jobs))
-        {
-            self.charge(summary.events);
+        let jobs: Vec<_> = planned.iter().map(to_job).collect();
+        let to_run = |(job, summary): (&Job, Summary)| {
             let measurements = job.measurements.get().cloned().unwrap_or_default();
-            let run = slot.insert(Arc::new(Run::new(&job.plan, summary, job.seed, measurements)));
-            store.insert_measured(&planned.key, Arc::clone(run));
-        }
-        runs.into_iter().flatten().collect()
+            Arc::new(Run::new(&job.plan, summary, job.seed, measurements))
+        };
+        jobs.iter().zip(self.executor.run_jobs(&jobs)).map(to_run).collect()
     }
 }
 

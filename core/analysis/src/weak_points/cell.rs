@@ -256,8 +256,8 @@ pub(super) struct Evidence<'a> {
     pub(super) counts: Vec<&'a MeasuredHarm>,
     pub(super) broken: Vec<BrokenCheck>,
     pub(super) share: f64,
-    /// True if the harm lasts until the end of the run.
-    pub(super) persists: bool,
+    /// The worst harm that lasts until the end of the run.
+    pub(super) persisting: Option<Damage>,
 }
 
 /// The state that a counted harm gives its cell.
@@ -347,6 +347,8 @@ impl Evidence<'_> {
         let mut sufferings: Vec<_> =
             self.sufferings.iter().filter(|it| state_of_suffering(it) == state).collect();
         netsplit_base::sort::by(&mut sufferings, |left, right| right.hit.total_cmp(&left.hit));
+        // The cause of many failing types is not that of the largest alone.
+        let is_common = state == State::Fails && sufferings.len() > 1;
         let mut ids = Vec::new();
         for harm in sufferings.first().map(|it| it.harm).into_iter().chain(counts.take(1)) {
             let scope = match &harm.victim {
@@ -354,6 +356,7 @@ impl Evidence<'_> {
                 _ => None,
             };
             let metric = harm.metric.iter();
+            ids.extend(metric.clone().filter(|_| is_common).cloned());
             ids.extend(metric.clone().zip(scope).map(|(id, name)| format!("{id} of {name}")));
             ids.extend(metric.cloned());
         }

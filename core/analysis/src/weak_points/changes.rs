@@ -3,8 +3,6 @@
 //! A round asks the fix search about the worst cells, and screens each proposal on the harmed cells that it can reach.
 //! The best is then retested on every such cell, without a failure, and under load. It is dropped if it puts data or normal traffic at risk.
 
-use std::sync::OnceLock;
-
 use netsplit_base::sort;
 use netsplit_scenario::editing;
 use netsplit_scenario::sentence;
@@ -19,7 +17,8 @@ use super::retest::{in_brief_hangs, regression_cost, same_incident};
 use super::survey::Survey;
 use super::table::Table;
 use crate::diagnosis::fix::proposals::Proposal;
-use crate::guidance::simulator::{Job, Simulator};
+use crate::executor::{Executor, Serial, map};
+use crate::guidance::simulator::Simulator;
 use crate::judge::{Concern, Grade};
 
 /// The number of changes that are proposed unless the user asks for another.
@@ -40,9 +39,6 @@ const MIN_GAIN: f64 = 0.05;
 /// The most sentences of a cost.
 const MAX_COSTS: usize = 3;
 
-/// Calls a job with each index below a count, on any threads.
-pub type Scheduler<'a> = &'a dyn Fn(usize, &(dyn Fn(usize) + Sync));
-
 /// A tested change of a design.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Change {
@@ -62,10 +58,10 @@ pub fn changes(
     cells: &[Cell],
     load: &LoadLimit,
     count: usize,
-    scheduler: Scheduler<'_>,
+    executor: &dyn Executor,
 ) -> Vec<Change> {
     let mut search =
-        Search { scheduler, asked: Vec::new(), asked_for_load: false, pending: Vec::new() };
+        Search { executor, asked: Vec::new(), asked_for_load: false, pending: Vec::new() };
     let mut changes: Vec<Change> = Vec::new();
     let mut latest: Option<Revision> = None;
     let mut empty_rounds = 0;
@@ -112,7 +108,7 @@ impl Revision {
 }
 
 struct Search<'a> {
-    scheduler: Scheduler<'a>,
+    executor: &'a dyn Executor,
     /// The cells for which the fix search has run.
     asked: Vec<CellKey>,
     asked_for_load: bool,
@@ -121,12 +117,6 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    fn map<T: Send + Sync>(&self, count: usize, job: &(dyn Fn(usize) -> T + Sync)) -> Vec<T> {
-        let slots: Vec<OnceLock<T>> = (0..count).map(|_| OnceLock::new()).collect();
-        (self.scheduler)(count, &|index| drop(slots[index].set(job(index))));
-        slots.into_iter().filter_map(OnceLock::into_inner).collect()
-    }
-
     /// Adds the proposals for the worst cells of different parts, and of different states as far as possible.
     fn ask(&mut self, base: Base<'_>) {
         let table = Table::new(base.cells);
@@ -157,8 +147,7 @@ impl Search<'_> {
             Some(cell) => base.survey.propose(cell),
             None => base.survey.propose_capacity(base.load),
         };
-        for proposal in self
-            .map(sources.len() + usize::from(asks_for_load), &propose)
+        for proposal in map(self.executor, sources.len() + usize::from(asks_for_load), &propose)
             .into_iter()
             .flatten()
             .flatten()
@@ -209,7 +198,7 @@ impl Search<'_> {
             let old = &base.cells[reached[index]];
             survey.cell_on_seed(&same_incident(&survey, &old.incident), old.seed)
         };
-        for (index, cell) in reached.iter().zip(self.map(count, &rerun)) {
+        for (index, cell) in reached.iter().zip(map(self.executor, count, &rerun)) {
             cells[*index] = cell;
         }
         let load = if base.load.is_weak() { survey.load() } else { base.load.clone() };
@@ -232,7 +221,7 @@ impl Search<'_> {
                 new.survey.cell(&same_incident(&new.survey, &base.cells[index].incident))
             }
         };
-        let cells = self.map(new.reached.len(), &complete);
+        let cells = map(self.executor, new.reached.len(), &complete);
         let mut regressions: Vec<Regression> = Vec::new();
         for ((index, _), cell) in new.reached.iter().zip(cells) {
             regressions.extend(cell.regressions(&base.cells[*index].record()).into_iter().take(1));
@@ -284,9 +273,8 @@ impl Survey {
 
 /// What a change costs without any failure; `None` if it then fails requests, harms data or breaks an SLO.
 fn calm_costs(old: &Survey, new: &Survey) -> Option<Vec<Sentence>> {
-    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
     let designs = [old, new].map(|survey| survey.design().clone());
-    let samples = Simulator::new(1, 0.0, &run_jobs).run_on_seed(&designs, old.seed);
+    let samples = Simulator::new(1, 0.0, &Serial).run_on_seed(&designs, old.seed);
     let [Some(before), Some(after)] = &samples[..] else { return None };
     let harms = after.runs[0].against(&before.runs[0]).at_least(Grade::Clear).harms;
     let mut slos = old.calm().objectives.iter().zip(&new.calm().objectives);

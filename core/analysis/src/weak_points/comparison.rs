@@ -35,6 +35,8 @@ pub struct HarmRecord {
     pub metric: Option<String>,
     /// The ratio of harmed work, the p99 latency in seconds, or the count.
     pub value: f64,
+    /// That ratio or latency without the incident.
+    pub usual: f64,
     /// As in [`CellHarm::share`].
     pub share: f64,
 }
@@ -65,6 +67,7 @@ impl HarmRecord {
             victim: harm.victim.clone(),
             metric: harm.metric.clone(),
             value: harm.values.map_or(harm.count as f64, |[value, _]| value),
+            usual: harm.values.map_or(0.0, |[_, usual]| usual),
             share: entry.share,
         }
     }
@@ -76,14 +79,16 @@ impl CellRecord {
         let harm = self.harms.iter().find(|it| it.damage == damage && it.victim == *victim);
         let (value, share) = harm.map_or((0.0, 0.0), |harm| (harm.value, harm.share));
         let share = (share * self.length / length).min(1.0);
-        match damage {
-            Damage::Slow => {
-                // The last requests before the repair wait too, but not long enough to count.
-                let counted = (length - stall_limit(0.0)).max(length / 2.0) / length;
-                Size { share: (share / counted).min(1.0), latency: harm.map(|_| value.min(length)) }
-            }
-            _ => Size { share: share.min(value), latency: None },
+        if damage == Damage::Slow {
+            // The last requests before the repair wait too, but not long enough to count.
+            let counted = (length - stall_limit(0.0)).max(length / 2.0) / length;
+            let latency = harm.map(|_| value.min(length));
+            return Size { share: (share / counted).min(1.0), latency };
         }
+        // The share leaves out the usual failures. A change that ends those does not make the incident worse.
+        let usual = harm.map_or(0.0, |harm| harm.usual);
+        let share = if value > usual { share * value / (value - usual) } else { share };
+        Size { share: share.min(value), latency: None }
     }
 }
 

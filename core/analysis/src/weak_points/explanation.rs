@@ -9,7 +9,7 @@ use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
 use super::cell::Cell;
-use super::survey::{Survey, simulate};
+use super::survey::Survey;
 use crate::diagnosis::Profile;
 use crate::diagnosis::answer::MAX_EVENTS_TO_TRACE;
 
@@ -32,7 +32,7 @@ impl Survey {
     pub fn explain(&self, cell: &Cell) -> Option<Explanation> {
         cell.subjects.first()?;
         let plan = Arc::new(runner::plan(&cell.incident.scenario(self.design())).ok()?);
-        let (run, _) = simulate(&plan, cell.seed, Level::Full);
+        let (run, _) = self.evaluate(&plan, runner::record(&plan, cell.seed, Level::Full).into());
         let shows_harm = |id: &String| match run.summary.metric(id) {
             Some(metric) if Family::of(id) == Family::Latency => {
                 let usual = self.calm().metric(id).and_then(|usual| usual.value);

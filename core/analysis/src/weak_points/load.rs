@@ -10,9 +10,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::survey::Survey;
+use crate::executor::Serial;
 use crate::experiment::other_seeds::SeedCheck;
 use crate::guidance::advisor::resources::{Bottleneck, bottleneck};
-use crate::guidance::simulator::{Job, Sample, Simulator};
+use crate::guidance::simulator::{Sample, Simulator};
 
 /// The load doubles up to this multiple of the present load, while a run has at most this many events.
 const MAX_FACTOR: f64 = 64.0;
@@ -88,9 +89,8 @@ impl<'a> LoadTest<'a> {
     pub(super) fn run(&self, factor: f64) -> Option<Loaded> {
         let mut design = self.design.clone();
         design.set("global.load", json!(factor)).ok()?;
-        let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         let sample =
-            Simulator::new(1, 0.0, &run_jobs).run_on_seed(&[design], self.survey.seed).pop()??;
+            Simulator::new(1, 0.0, &Serial).run_on_seed(&[design], self.survey.seed).pop()??;
         let broken = Self::broken_slos(&sample.runs[0], self.survey.calm());
         (!sample.is_truncated()).then_some(Loaded { factor, sample, broken })
     }
@@ -225,7 +225,7 @@ fn describe(limit: &LoadLimit, failed: Option<&Loaded>, default_slos: &[String])
             None if slos.any(|slo| run.has_warning(&slo.want, CaveatCode::GrowingBacklog)) => {
                 "a backlog keeps growing".into()
             }
-            None => sentence![loaded.broken[0].clone(), "no longer passes"],
+            None => sentence![loaded.broken[0].clone(), "is inconclusive"],
         };
         let fills = limit.fills.as_ref().map(|noun| sentence!["the bottleneck is", noun, ", and"]);
         sentence!["at", times(loaded.factor), ",", fills, symptom].stop()

@@ -36,7 +36,7 @@ mod usage;
 mod words;
 
 pub use cell::{Cell, CellHarm, Rank, State, Weakness};
-pub use changes::{Change, DEFAULT_CHANGES, Scheduler, changes};
+pub use changes::{Change, DEFAULT_CHANGES, changes};
 pub use comparison::{CellRecord, HarmRecord, Regression};
 pub use explanation::Explanation;
 pub(crate) use incident::incident_of;

@@ -2,17 +2,17 @@
 
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::recording::Level;
 use netsplit_scenario::evaluation::harm_list::{Flow, HarmList, Victim};
 use netsplit_scenario::runner;
 
 use super::cell::{Cell, State, state_of_count};
 use super::load::{LoadLimit, LoadTest};
 use super::suffering::stall_limit;
-use super::survey::{Survey, simulate};
+use super::survey::Survey;
 use crate::diagnosis::fix::proposals::Proposal;
 use crate::diagnosis::goal::{Goal, Target};
-use crate::guidance::simulator::{Job, Run, Simulator, check_results};
+use crate::executor::Serial;
+use crate::guidance::simulator::{Run, Simulator, check_results};
 use crate::judge::slow_limit;
 
 /// The number of seeds on which the search confirms a change.
@@ -27,17 +27,13 @@ const REMNANT_RATIO: f64 = 0.1;
 /// The same for requests that never use the part.
 const SPREAD_REMNANT_RATIO: f64 = 0.01;
 
-fn run_jobs(jobs: &[Job]) -> Vec<netsplit_base::summary::Summary> {
-    jobs.iter().map(Job::run).collect()
-}
-
 impl Survey {
     /// Changes that end or ease the main harm of a cell.
     pub(super) fn propose(&self, cell: &Cell) -> Option<Vec<Proposal>> {
         let scenario = cell.incident.scenario(self.design());
         let fault = scenario.scenario().ok()?.faults.len() - 1;
-        let mut simulator = Simulator::new(SEEDS, EVENT_BUDGET, &run_jobs);
-        let (run, _) = simulate(&runner::plan(&scenario).ok()?.into(), cell.seed, Level::Totals);
+        let mut simulator = Simulator::new(SEEDS, EVENT_BUDGET, &Serial).reusing(&self.fault_free);
+        let (run, _) = self.simulate(&runner::plan(&scenario).ok()?.into(), cell.seed);
         let failing = simulator.start_from(&scenario, &run, cell.seed);
         let is_known =
             |id: &&String| run.summary.metric(id).is_some() || run.summary.verdict(id).is_some();
@@ -111,7 +107,7 @@ impl Survey {
             triggers: Some(Vec::new()),
             bottleneck: test.bottleneck(&loaded, limit.present).map(|found| found.resource),
         };
-        let simulator = Simulator::new(SEEDS, EVENT_BUDGET, &run_jobs);
+        let simulator = Simulator::new(SEEDS, EVENT_BUDGET, &Serial);
         let failing = simulator.run_all_seeds(&loaded.sample.document).ok()?;
         (!goal.targets.is_empty()).then(|| Proposal::all(&goal, &failing, &simulator))
     }

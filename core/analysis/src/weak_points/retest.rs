@@ -10,6 +10,8 @@ use super::cell::{Cell, State};
 use super::comparison::Regression;
 use super::incident::{CellKey, Incident, Part, brief_hangs, incident_of};
 use super::survey::Survey;
+use crate::executor::map;
+use crate::guidance::Simulator;
 
 /// The same incident in a changed design, unless that needs a longer one.
 pub(super) fn same_incident(changed: &Survey, old: &Incident) -> Incident {
@@ -30,26 +32,40 @@ pub(super) fn in_brief_hangs(old: &Survey, new: &Survey) -> Vec<Regression> {
     for hang in brief_hangs(old.design(), new.design()) {
         let changed = Incident { timing: hang.timing, ..same_incident(new, &hang) };
         let condition = sentence![changed.condition(), "for", Quantity::exact(hang.timing.length)];
-        let regressions = new.cell(&changed).regressions_if(&condition, &old.cell(&hang).record());
-        found.extend(regressions.into_iter().find(|it| it.state > State::Fails));
+        let cell = new.cell(&changed);
+        if cell.state > State::Fails {
+            let regressions = cell.regressions_if(&condition, &old.cell(&hang).record());
+            found.extend(regressions.into_iter().find(|it| it.state > State::Fails));
+        }
     }
     found
 }
 
 /// The failures or the harm to data that a change adds to the rows of these nodes; `None` if it adds none.
-pub(crate) fn cost_in_rows(designs: [&Document; 2], nodes: &[&str], seed: u32) -> Option<Sentence> {
-    let [old, new] = designs.map(|design| Survey::new(design, seed).ok());
-    let (old, new) = old.zip(new)?;
-    let mut worse = in_brief_hangs(&old, &new);
-    for incident in old.incidents() {
-        if matches!(&incident.key.part, Part::Node(key) if nodes.contains(&key.as_str())) {
-            let cell = new.cell_on_seed(&same_incident(&new, incident), seed);
-            if cell.state >= State::Fails {
-                let found = regressions(&cell, &old, incident);
-                worse.extend(found.into_iter().find(Regression::is_severe));
-            }
-        }
-    }
+pub(crate) fn cost_in_rows(
+    designs: [&Document; 2],
+    nodes: &[&str],
+    seed: u32,
+    simulator: &Simulator<'_>,
+) -> Option<Sentence> {
+    let fault_free = simulator.fault_free();
+    let survey = |side: usize| {
+        let mut survey = Survey::new(designs[side], seed).ok()?;
+        survey.fault_free = fault_free.clone();
+        Some(survey)
+    };
+    let [Some(old), Some(new)] = &map(simulator.executor, 2, &survey)[..] else { return None };
+    let is_changed = |incident: &&Incident| matches!(&incident.key.part, Part::Node(key) if nodes.contains(&key.as_str()));
+    let incidents: Vec<_> = old.incidents().iter().filter(is_changed).collect();
+    let retest = |index: usize| {
+        let Some(incident) = index.checked_sub(1).map(|index| incidents[index]) else {
+            return in_brief_hangs(old, new);
+        };
+        let cell = new.cell_on_seed(&same_incident(new, incident), seed);
+        let found = (cell.state >= State::Fails).then(|| regressions(&cell, old, incident));
+        found.into_iter().flatten().filter(Regression::is_severe).take(1).collect()
+    };
+    let mut worse = map(simulator.executor, incidents.len() + 1, &retest).concat();
     sort::by_key(&mut worse, |it| std::cmp::Reverse(it.state));
     regression_cost(&worse)
 }

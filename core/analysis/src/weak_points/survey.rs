@@ -9,8 +9,9 @@ use netsplit_base::summary::{CheckOutcome, FaultSpan, Summary};
 use netsplit_base::time::Span;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
-use netsplit_engine::recording::Level;
-use netsplit_scenario::evaluation::fault_free::{SharedFaultFreeRun, skip_fault_free_run};
+use netsplit_engine::recording::{Level, Recording};
+use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::evaluation::harm_list::{HarmList, Victim};
 use netsplit_scenario::results::{Damage, Declaration};
 use netsplit_scenario::runner::{self, Run};
@@ -42,22 +43,9 @@ pub struct Survey {
     incidents: Incidents,
     pub(super) usage: Usage,
     pub(super) calm: Rerun,
-    /// One for each duration that an incident may need.
-    baselines: Vec<Baseline>,
-}
-
-/// The runs that all cells of one duration and seed are compared with. Each is simulated on first use.
-#[derive(Default)]
-struct Baseline {
-    duration: Span,
-    calm: OnceLock<Option<Rerun>>,
-    fault_free: SharedFaultFreeRun,
-}
-
-impl Baseline {
-    fn of(duration: Span) -> Self {
-        Self { duration, ..Self::default() }
-    }
+    /// The calm run for each other duration that an incident may need. Each is simulated on first use.
+    baselines: Vec<(Span, OnceLock<Option<Rerun>>)>,
+    pub(super) fault_free: FaultFreeRuns,
 }
 
 impl Survey {
@@ -82,7 +70,8 @@ impl Survey {
         Ok(Self {
             usage: Usage::of(&scenario, &plan, &recording),
             calm: Rerun { summary, harms },
-            baselines: durations.into_iter().map(Baseline::of).collect(),
+            baselines: durations.into_iter().map(|it| (it, OnceLock::new())).collect(),
+            fault_free: FaultFreeRuns::default(),
             design,
             plan,
             seed,
@@ -137,7 +126,7 @@ impl Survey {
     /// Lets the incidents of another design's cells share their calm runs too.
     pub(super) fn with_calm_runs_for(mut self, cells: &[Cell]) -> Self {
         let durations = distinct(cells.iter().map(|cell| cell.incident.timing.duration));
-        self.baselines.extend(durations.into_iter().map(Baseline::of));
+        self.baselines.extend(durations.into_iter().map(|it| (it, OnceLock::new())));
         self
     }
 
@@ -167,11 +156,7 @@ impl Survey {
             return Cell::not_tested(incident, seed, Untested::Impossible);
         };
         let duration = incident.timing.duration;
-        let unshared = Baseline::of(duration);
-        let mut shared = self.baselines.iter().filter(|_| seed == self.seed);
-        let baseline = shared.find(|it| it.duration == duration).unwrap_or(&unshared);
-        let (run, harms) =
-            simulate_with(&Arc::new(plan), seed, Level::Totals, &baseline.fault_free);
+        let (run, harms) = self.simulate(&Arc::new(plan), seed);
         let judge = |calm: Option<&Rerun>| {
             let calm = calm.filter(|_| run.summary.truncated.is_none())?;
             let impact = Impact::of_last_fault(&scenario, (&run, &harms), calm)?;
@@ -179,13 +164,16 @@ impl Survey {
         };
         let simulate_calm = || {
             let plan = runner::plan(&with_duration(&self.design, duration)).ok()?;
-            let (Run { summary, .. }, harms) = simulate(&Arc::new(plan), seed, Level::Totals);
+            let (Run { summary, .. }, harms) = self.simulate(&Arc::new(plan), seed);
             summary.truncated.is_none().then_some(Rerun { summary, harms })
         };
+        let unshared = OnceLock::new();
+        let mut shared = self.baselines.iter().filter(|_| seed == self.seed);
+        let baseline = shared.find(|it| it.0 == duration).map_or(&unshared, |it| &it.1);
         let cell = judge(if (duration, seed) == (self.plan.duration, self.seed) {
             Some(&self.calm)
         } else {
-            baseline.calm.get_or_init(simulate_calm).as_ref()
+            baseline.get_or_init(simulate_calm).as_ref()
         });
         let is_missed = run.summary.truncated.is_none()
             && !run.summary.faults.last().is_some_and(FaultSpan::is_ever_active);
@@ -207,13 +195,14 @@ impl Survey {
         };
         let harms: Vec<_> = impact.harms.into_iter().map(to_cell_harm).collect();
         let sufferings = Suffering::list(&harms, incident.timing);
+        let lasting = harms.iter().filter(|it| persists(&it.harm, incident.timing));
         let evidence = Evidence {
             incident,
             share: share_of_requests(&sufferings, list, incident.timing),
             sufferings,
             counts: counted_harms(&harms),
             broken: BrokenCheck::list(run, calm),
-            persists: harms.iter().any(|it| persists(&it.harm, incident.timing)),
+            persisting: lasting.map(|it| it.harm.damage).min_by_key(|it| *it == Damage::Slow),
         };
         let doubt = (evidence.state() == State::NoHarm).then(|| {
             let recorded = (&*run.plan, &*run.recording);
@@ -281,27 +270,22 @@ impl Survey {
         })
     }
 
+    pub(super) fn simulate(&self, plan: &Arc<Plan>, seed: u32) -> (Run, HarmList) {
+        self.evaluate(plan, self.fault_free.record(plan, seed))
+    }
+
+    pub(super) fn evaluate(&self, plan: &Arc<Plan>, recording: Arc<Recording>) -> (Run, HarmList) {
+        let facts = EvaluationContext::new(plan, &recording);
+        skip_fault_free_run(&facts);
+        self.fault_free.offer_to(&facts);
+        let (summary, harms) = (runner::evaluate_trial(&facts), HarmList::of(&facts));
+        drop(facts);
+        (Run { plan: Arc::clone(plan), recording, summary }, harms)
+    }
+
     pub(super) fn names(&self) -> Names<'_> {
         Names(&self.plan.shape.topology)
     }
-}
-
-pub(super) fn simulate(plan: &Arc<Plan>, seed: u32, level: Level) -> (Run, HarmList) {
-    simulate_with(plan, seed, level, &SharedFaultFreeRun::default())
-}
-
-fn simulate_with(
-    plan: &Arc<Plan>,
-    seed: u32,
-    level: Level,
-    fault_free: &SharedFaultFreeRun,
-) -> (Run, HarmList) {
-    let recording = Arc::new(runner::record(plan, seed, level));
-    let facts = EvaluationContext::new(plan, &recording);
-    skip_fault_free_run(&facts);
-    fault_free.offer_to(&facts);
-    let (summary, harms) = (runner::evaluate_trial(&facts), HarmList::of(&facts));
-    (Run { plan: Arc::clone(plan), recording: Arc::clone(&recording), summary }, harms)
 }
 
 fn lost_data(harms: &HarmList) -> u64 {

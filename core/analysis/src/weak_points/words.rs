@@ -26,6 +26,9 @@ const MAX_CLAUSES: usize = 3;
 /// From this ratio on, a harm hits all of its victim's requests.
 const NEARLY_ALL: f64 = 0.9;
 
+/// A clause is minor if it is about less than this fraction of the requests of another.
+const MINOR_RATIO: f64 = 0.33;
+
 /// Up to this many failed requests are counted, since their ratio would be chance.
 const FEW_REQUESTS: f64 = 9.0;
 
@@ -74,10 +77,12 @@ impl Wording<'_> {
             clauses => Sentence::list(clauses, ", and"),
         };
         let contrast = spreads.then(|| self.contrast());
-        let lasting = evidence.persists.then(|| {
+        let lasting = evidence.persisting.map(|damage| {
             let timing = evidence.incident.timing;
             let time = Quantity::exact(timing.duration - timing.start - timing.length);
-            sentence!["the design has not recovered", time, "after the failure ends"]
+            let state =
+                if damage == Damage::Slow { "is still slower" } else { "has not recovered" };
+            sentence!["the design", state, time, "after the failure ends"]
         });
         sentence![
             sentence!["if", evidence.incident.condition(), ",", harm, contrast].stop(),
@@ -110,7 +115,12 @@ impl Wording<'_> {
                 None => counted.push((harm, harm.count)),
             }
         }
-        for group in groups(evidence.sufferings.iter().filter(|it| select(it))) {
+        let mut groups = groups(evidence.sufferings.iter().filter(|it| select(it)));
+        let hit = |group: &Group<'_>| group.iter().map(|it| it.hit).sum::<f64>();
+        // A cell may have room for one clause, so few failures must not hide many stalls.
+        let most = groups.iter().map(hit).fold(0.0, f64::max);
+        netsplit_base::sort::by_key(&mut groups, |group| hit(group) < MINOR_RATIO * most);
+        for group in groups {
             let state = group.iter().map(|it| state_of_suffering(it)).max();
             clauses.push((state.unwrap_or(State::Slower), self.group_clause(&group, style)));
         }
@@ -138,9 +148,9 @@ impl Wording<'_> {
         let sum =
             |value: &dyn Fn(&Suffering<'_>) -> f64| group.iter().map(|it| value(it)).sum::<f64>();
         let ratio = sum(&|it| extent(it) * it.sent) / sum(&|it| it.sent).max(1.0);
-        let time =
-            group.iter().map(|it| it.brief_length).reduce(|left, right| Some(left?.max(right?)));
-        let time = time.flatten().map(|seconds| sentence!["for", duration(seconds)]);
+        let lengths = group.iter().map(|it| it.brief_length);
+        let seconds = lengths.reduce(|left, right| Some(left?.max(right?))).flatten();
+        let time = seconds.map(|seconds| sentence!["for", duration(seconds)]);
         let latency = duration(group.iter().map(|it| it.value()).fold(0.0, f64::max));
         let is_topic = matches!(group[0].harm.victim, Victim::Topic(_));
         let (singular, plural) = match group[0].fate {
@@ -161,9 +171,14 @@ impl Wording<'_> {
                 return sentence![victims, verb, latency, percentile];
             }
         };
-        if ratio < NEARLY_ALL {
-            let victims = (style != Style::Count).then(|| sentence!["of", victims]);
-            return sentence![Quantity::percent(ratio), victims, plural, time];
+        if ratio < NEARLY_ALL && style == Style::Count {
+            // Without names or a time, the ratio is that of all requests during the failure.
+            let length = self.evidence.incident.timing.length.as_secs();
+            let ratio =
+                ratio * self.share_of_traffic(group) * seconds.map_or(1.0, |it| it / length);
+            return sentence![Quantity::percent(ratio), "of requests", plural];
+        } else if ratio < NEARLY_ALL {
+            return sentence![Quantity::percent(ratio), "of", victims, plural, time];
         }
         let all = self.is_everyone(group).then_some("all");
         sentence![all, victims, form(singular, plural), time]

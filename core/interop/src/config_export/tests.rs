@@ -115,7 +115,7 @@ fn every_lab_exports_with_valid_syntax() {
         }
         let grpc = export_as(Format::Grpc);
         assert!(serde_json::from_str::<Value>(&grpc.text).unwrap().is_object());
-        assert_ne!(grpc.notes, [] as [std::string::String; 0]);
+        assert_ne!(grpc.notes, [] as [String; 0]);
         let polly = export_as(Format::Polly).text;
         for (opening, closing) in [('(', ')'), ('{', '}')] {
             let code = polly.lines().filter_map(|line| line.split("//").next());

@@ -434,7 +434,7 @@ fn a_mismatched_mean_gets_a_note_with_an_adjusted_distribution() {
     }
     assert_eq!(
         import_ok("avg=26ms min=1ms med=3ms max=101ms", "").measured.notes,
-        [] as [std::string::String; 0]
+        [] as [String; 0]
     );
 }
 

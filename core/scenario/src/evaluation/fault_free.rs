@@ -1,7 +1,7 @@
 //! Reruns without faults: the baseline of the resilience verdicts, and the failures that a run would have had without its incident.
 
-use std::cell::{Cell, RefCell};
-use std::sync::{Arc, OnceLock};
+use std::cell::Cell;
+use std::sync::Arc;
 
 use netsplit_base::time::{Instant, SECOND, Span};
 use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
@@ -11,6 +11,7 @@ use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;
 
 use super::defaults::first_election_end;
+use super::fault_free_runs::FaultFreeRuns;
 use super::incident::is_incident_metric;
 use super::requests::{MeasuredRequests, Totals, allowed_failure_ratio};
 use crate::planner::faults::disabled_fault;
@@ -107,7 +108,7 @@ fn simulate(facts: &EvaluationContext<'_>) -> Option<FailureRatios> {
 /// The same scenario and seed with other faults.
 pub(super) struct Rerun {
     plan: Arc<Plan>,
-    recording: Recording,
+    recording: Arc<Recording>,
 }
 
 impl Rerun {
@@ -136,12 +137,14 @@ impl Rerun {
             };
             *fault = kept.unwrap_or_else(disabled);
         }
-        let level = match facts.recording.sampled {
-            0 => Level::Totals,
-            factor => Level::Sample(factor),
+        let (plan, seed) = (Arc::new(plan), facts.recording.seed?);
+        let recording = match (facts.recording.sampled, u32::try_from(seed.0)) {
+            (0, Ok(seed)) => FaultFreeRuns::offered_to(facts).record(&plan, seed),
+            (interval, _) => {
+                let level = if interval == 0 { Level::Totals } else { Level::Sample(interval) };
+                Arc::new(Simulation::at_level(Arc::clone(&plan), seed, level).run())
+            }
         };
-        let plan = Arc::new(plan);
-        let recording = Simulation::at_level(Arc::clone(&plan), facts.recording.seed?, level).run();
         recording.truncated.is_none().then_some(Self { plan, recording })
     }
 
@@ -151,31 +154,11 @@ impl Rerun {
 }
 
 /// The run without any injected fault.
-pub(super) struct FaultFreeRun(pub(super) Option<Arc<Rerun>>);
+pub(super) struct FaultFreeRun(pub(super) Option<Rerun>);
 
 impl Derived for FaultFreeRun {
     fn of(facts: &EvaluationContext<'_>) -> Self {
-        let shared = facts.get::<SharedSlot>().0.take();
-        Self(shared.0.get_or_init(|| Rerun::with(facts, |_| None).map(Arc::new)).clone())
-    }
-}
-
-/// The fault-free run of several runs that differ only in one crash, pause, slowdown or error rate. The first to need it simulates it.
-#[derive(Clone, Default)]
-pub struct SharedFaultFreeRun(Arc<OnceLock<Option<Arc<Rerun>>>>);
-
-impl SharedFaultFreeRun {
-    /// Makes the evaluation of a run use it.
-    pub fn offer_to(&self, facts: &EvaluationContext<'_>) {
-        facts.get::<SharedSlot>().0.replace(self.clone());
-    }
-}
-
-struct SharedSlot(RefCell<SharedFaultFreeRun>);
-
-impl Derived for SharedSlot {
-    fn of(_: &EvaluationContext<'_>) -> Self {
-        Self(RefCell::default())
+        Self(Rerun::with(facts, |_| None))
     }
 }
 

@@ -13,6 +13,7 @@ pub mod doubts;
 pub(crate) mod duplicates;
 mod effects;
 pub mod fault_free;
+pub mod fault_free_runs;
 mod forgery;
 pub mod harm_list;
 pub(crate) mod harms;

@@ -60,7 +60,8 @@ impl Diagnosing {
         match self {
             _ if stored.is_some_and(|run| run.diagnosis.is_some()) => *self = Self::Done,
             Self::NotStarted => {
-                let job = stored.and_then(run_of).and_then(|run| DiagnosisJob::new(run, key.seed));
+                let job =
+                    stored.and_then(run_of).and_then(|run| DiagnosisJob::new(run, key, store));
                 *self = job.map_or(Self::Done, |job| Self::Running(Box::new(job)));
             }
             Self::Running(job) => {

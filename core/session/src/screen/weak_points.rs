@@ -1,6 +1,6 @@
 //! Decides when the stage shows a design's weak points, and words their statement.
 
-use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::{CheckOutcome, FaultSpan, Summary};
 use netsplit_labs::view::{Pictures, View};
 use netsplit_replay::figures::system::SYSTEM;
 use netsplit_replay::figures::weak_points::WeakPointFigure;
@@ -40,7 +40,7 @@ pub(super) fn is_untested(lesson: &Lesson<'_>, summary: &Summary) -> bool {
 }
 
 fn has_incident(lesson: &Lesson<'_>, summary: &Summary) -> bool {
-    lesson.design.load_changes > 0 || summary.faults.iter().any(|fault| fault.is_ever_active())
+    lesson.design.load_changes > 0 || summary.faults.iter().any(FaultSpan::is_ever_active)
 }
 
 /// Names the run of the numbers, which has neither a cell's failure nor the proposed changes.

@@ -10,6 +10,7 @@
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::status::Status;
@@ -42,7 +43,7 @@ pub(super) struct TracedRun<'a> {
     pub(super) request_traces: BTreeMap<u32, CallTree>,
     pub(super) conditions: RunConditions<'a>,
     pub(super) observation_index: ObservationIndex<'a>,
-    pub(super) lineage: Lineage,
+    pub(super) lineage: Rc<Lineage>,
     pub(super) log_growth: LogGrowth,
     /// By process: its periods of CPU throttling.
     throttled_periods: Vec<Vec<(Instant, Instant)>>,
@@ -60,7 +61,7 @@ impl<'a> TracedRun<'a> {
             request_traces: call_trees(&plan.shape, steps, recording.end),
             conditions: RunConditions::of(plan, recording),
             observation_index: ObservationIndex::of(plan, recording),
-            lineage: Lineage::default(),
+            lineage: Rc::default(),
             log_growth: LogGrowth::of(plan, recording),
             throttled_periods: vec![Vec::new(); plan.shape.processes.len()],
             denied_retries: SortedSet::new(),
@@ -71,7 +72,7 @@ impl<'a> TracedRun<'a> {
     /// Adds the rerun's lineage and annotations, without which waits inside a process stay unknown.
     pub(super) fn with_lineage(
         mut self,
-        lineage: Lineage,
+        lineage: Rc<Lineage>,
         annotations: &[(Instant, Annotation)],
     ) -> Self {
         for &(at, annotation) in annotations {

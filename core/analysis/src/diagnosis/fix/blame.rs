@@ -67,7 +67,9 @@ fn in_partial_fix(
     candidate: &Candidate,
     trial: Trial,
 ) -> Option<Sentence> {
-    let [step] = &candidate.steps[..] else { return None };
+    // A guarantee only makes the retuning safe.
+    let [step, safeguards @ ..] = &candidate.steps[..] else { return None };
+    (*safeguards == candidate.guarantees().steps).then_some(())?;
     let is_suspect = step.retuning()?.is_relevant && candidate.class() == Class::Policy;
     let sentence = is_suspect.then(|| retune::words::blame(trials, step))??;
     holds_on_seeds(trials, index, [&Candidate::default(), candidate], trial).then_some(sentence)

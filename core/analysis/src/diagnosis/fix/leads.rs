@@ -6,6 +6,7 @@ use netsplit_base::result_names::split_metric_id;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place};
 use netsplit_scenario::results::{Declaration, ResultKind};
+use netsplit_scenario::scenario::settings::{Setting, Tuning};
 use serde_json::Value;
 
 use super::Candidate;
@@ -84,6 +85,24 @@ pub(super) fn spare(trials: &Trials<'_>, check: &Check, node: u16) -> Option<Can
         [Cure::ReplicatedLog, Cure::Redundancy].map(|cure| (cure, Site::at(&system, &[node])));
     let mut spares = build(trials, &context(trials, check, &system), &leads).into_iter();
     spares.rfind(|candidate| candidate.nodes().len() == 1)
+}
+
+/// Adds replicated acknowledgements to each store whose failover a candidate hastens; `None` if none lacks them.
+///
+/// An asynchronous leader would otherwise lose writes in a pause that it used to survive.
+pub(super) fn with_safe_failover(trials: &Trials<'_>, candidate: &Candidate) -> Option<Candidate> {
+    let hastened = candidate.steps.iter().filter(|step| step.lowers_own_setting());
+    let keys = hastened.flat_map(Step::settings).filter_map(|(path, _)| {
+        let tuning = Setting::in_design(&trials.original, path)?.tuning;
+        path.split('.').nth(1).filter(|_| tuning == Tuning::Failover)
+    });
+    let nodes: Vec<_> = keys.filter_map(|key| trials.failing.plan.shape.node(key)).collect();
+    nodes.first()?;
+    let design = candidate.apply_to(trials.design())?;
+    let system = System::new(&design).ok()?;
+    let context = context(trials, &trials.goal.targets[0].check, &system);
+    let acks = build(trials, &context, &[(Cure::ReplicatedAcks, Site::at(&system, &nodes))]);
+    candidate.and(acks.first()?)
 }
 
 fn context<'a>(trials: &'a Trials<'_>, check: &'a Check, system: &'a System<'_>) -> Context<'a> {

@@ -1,6 +1,7 @@
 //! Chooses the change that helps most with a target that no fix meets.
 
 use super::Candidate;
+use super::leads::with_safe_failover;
 use super::trials::{Trial, Trials};
 use crate::diagnosis::goal::Target;
 
@@ -32,8 +33,9 @@ pub(super) fn best(
             };
             candidate = candidate.without(index).filter(is_as_good).unwrap_or(candidate);
         }
-        if helps_on_every_seed(trials, target, &candidate) {
-            return Some(candidate);
+        let safe = with_safe_failover(trials, &candidate).unwrap_or_else(|| candidate.clone());
+        if helps_on_every_seed(trials, target, &safe) {
+            return Some(safe);
         }
         probes.retain(|(_, other)| !candidate.steps.iter().all(|step| other.steps.contains(step)));
     }

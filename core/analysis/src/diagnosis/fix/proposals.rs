@@ -5,7 +5,7 @@ use netsplit_scenario::sentence::Sentence;
 
 use super::Candidate;
 use super::cures::Cure;
-use super::leads::candidates;
+use super::leads::{candidates, with_safe_failover};
 use super::side_effects::costs;
 use super::words::set_arguments;
 use crate::diagnosis::goal::Goal;
@@ -35,6 +35,8 @@ impl Proposal {
         let reruns = Reruns::new(simulator, budget, failing);
         let Findings { search, trials, .. } = diagnose(goal, failing, &reruns);
         let fix = search.fix_of(0).map(|fix| &fix.candidate).or_else(|| search.partial_fix_of(0));
+        let safe = trials.as_ref().zip(fix).and_then(|(trials, it)| with_safe_failover(trials, it));
+        let fix = safe.as_ref().or(fix);
         let check = &goal.targets[0].check;
         let leads = trials.map(|trials| candidates(&trials, check, failing, goal.bottleneck));
         let bulkheads = leads.iter().flatten().filter(|it| it.applies(Cure::Bulkheads));

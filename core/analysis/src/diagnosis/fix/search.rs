@@ -6,11 +6,12 @@
 //! Free policies come first, nearest to the fault first. Replicas for an only instance come before a fallback, and higher limits and capacity last.
 //! A target for which the fix has no node to spare gets a fix of its own.
 
+use netsplit_scenario::cause::Family;
 use netsplit_scenario::sentence::Sentence;
 
 use super::blame::blame;
 use super::cures::Class;
-use super::leads::candidates;
+use super::leads::{candidates, with_safe_failover};
 use super::side_effects::Objection;
 use super::trials::{Grade, TestedFix, Trial, Trials};
 use super::{Candidate, mitigation};
@@ -20,6 +21,9 @@ use crate::guidance::simulator::{Run, Sample};
 
 /// The most cures that are combined for one target.
 const MAX_ROUNDS: usize = 4;
+
+/// Most searches end within this many candidates, so running ahead would waste a core.
+const MIN_TRIES_TO_PREFETCH: usize = 4;
 
 /// A candidate is worth adding to if it leaves at most this fraction of the gap. If it leaves more than the second, more of the same is not tried.
 const PROGRESS_RATIO: f64 = 0.75;
@@ -192,6 +196,17 @@ impl Search<'_> {
         for index in others {
             self.correct_own_setting(index);
         }
+        self.protect_writes();
+    }
+
+    /// A design with an SLO against lost writes gets no earlier failover that could lose them.
+    fn protect_writes(&mut self) -> Option<()> {
+        let goals = &self.trials.failing.plan.goals;
+        goals.iter().find(|(_, goal)| Family::of(goal.id()) == Family::DataLoss)?;
+        let safe = with_safe_failover(self.trials, &self.best.candidate)?;
+        let tested = self.trials.test(&safe, self.best.marks.len())?;
+        self.best = self.keeps_grades(&tested, Grade::AsWritten).then_some(tested)?;
+        Some(())
     }
 
     /// A machine hides a setting that prolongs the harm, until the next incident. So a fix that adds one first lowers the setting that helps most.
@@ -253,14 +268,15 @@ impl Search<'_> {
         let old_gap = problem.gap(&sample.runs[0]).max(f64::MIN_POSITIVE);
         let bottleneck = trials.goal.bottleneck.filter(|_| attempt.candidate.steps.is_empty());
         let mut closest: Option<(f64, Attempt)> = None;
-        let mut harmful: Option<Candidate> = None;
-        for addition in candidates(trials, &problem.check, &sample, bottleneck) {
-            let is_more_of_harm =
-                harmful.as_ref().is_some_and(|last| last.paths().eq(addition.paths()));
-            if is_more_of_harm || !self.is_worth_trying(climb, &addition) {
+        let mut harmful: Option<&Candidate> = None;
+        let additions = candidates(trials, &problem.check, &sample, bottleneck);
+        for (position, addition) in additions.iter().enumerate() {
+            let is_more_of_harm = harmful.is_some_and(|last| last.paths().eq(addition.paths()));
+            if is_more_of_harm || !self.is_worth_trying(climb, addition) {
                 continue;
             }
-            let candidate = self.combine(attempt, &addition, climb.index);
+            self.prefetch(climb, attempt, &additions[position..]);
+            let candidate = self.combine(attempt, addition, climb.index);
             let Some(candidate) = candidate.filter(|it| !trials.restraint.outlasts_caller(it))
             else {
                 continue;
@@ -298,6 +314,18 @@ impl Search<'_> {
             }
         }
         closest.map(|(_, attempt)| attempt)
+    }
+
+    /// Once the search is a long one, the next additions will probably be needed too.
+    fn prefetch(&self, climb: &Climb, attempt: &Attempt, additions: &[Candidate]) {
+        let restraint = &self.trials.restraint;
+        if self.tried.len() >= MIN_TRIES_TO_PREFETCH {
+            let wanted = additions.iter().filter(|it| self.is_worth_trying(climb, it));
+            let combined = wanted.filter_map(|it| attempt.candidate.and(it)).filter(|it| {
+                it.nodes().len() <= restraint.max_nodes && !restraint.outlasts_caller(it)
+            });
+            self.trials.prefetch(combined, attempt.trial);
+        }
     }
 
     /// Adds as much of `addition` as the limit on nodes allows, nearest to the fault first. A guarantee may be needed anywhere, so reruns choose its nodes.
@@ -354,6 +382,9 @@ impl Search<'_> {
         }
         if trials.objection(target, candidate, &after, trial).is_none() {
             self.probes[index].push((gap, candidate.clone()));
+        } else if let Some(safe) = with_safe_failover(trials, candidate) {
+            self.probes[index]
+                .extend(trials.clean_gap(target, &safe, trial).map(|gap| (gap, safe)));
         }
     }
 

@@ -19,27 +19,29 @@ const MAX_TRAFFIC_FACTOR: f64 = 3.0;
 const TRAFFIC_SLACK: f64 = 20.0;
 
 /// A reason to reject a change that meets its target.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Objection {
     /// More work is damaged, which the metric with this id counts, if there is one.
     Damages(Option<&'static str>, Damage),
     Floods,
-    BreaksCheck,
+    /// The SLO or verdict with this name gets worse.
+    Breaks(String),
     /// The result looks better only because requests fail, or wait for the fault to end.
     HidesFailure,
 }
 
 impl Objection {
-    /// The words after "without".
-    pub(super) fn words(self) -> &'static str {
-        match self {
+    /// The words after "only by".
+    pub(super) fn words(self) -> Sentence {
+        let words = match self {
             Self::Damages(_, Damage::DeadLettered) => "dead-lettering more events",
             Self::Damages(_, Damage::Duplicated) => "duplicating more work",
             Self::Damages(..) => "losing more work",
             Self::Floods => "tripling the traffic of a call",
-            Self::BreaksCheck => "making another check worse",
+            Self::Breaks(check) => return sentence!["worsening the check", check],
             Self::HidesFailure => "failing or stalling requests",
-        }
+        };
+        words.into()
     }
 }
 

@@ -183,7 +183,7 @@ impl<'a> Trials<'a> {
         self.added_harm(candidate, after, trial)
             .or_else(|| hides().then_some(Objection::HidesFailure))
             .or_else(|| {
-                (!self.broken_checks(after, trial).is_empty()).then_some(Objection::BreaksCheck)
+                Some(Objection::Breaks(self.broken_checks(after, trial).into_iter().next()?.name))
             })
     }
 
@@ -219,9 +219,18 @@ impl<'a> Trials<'a> {
 
     /// `None` if the design is invalid.
     pub(super) fn run(&self, candidate: &Candidate, trial: Trial) -> Option<Sample> {
+        self.reruns.run(&self.scenario(candidate, trial.severity)?, trial.seed)
+    }
+
+    fn scenario(&self, candidate: &Candidate, severity: Severity) -> Option<Document> {
         let design = candidate.apply_to(&self.failing.document)?;
-        self.reruns
-            .run(&with_settings(&design, &self.incident.settings(trial.severity)).ok()?, trial.seed)
+        with_settings(&design, &self.incident.settings(severity)).ok()
+    }
+
+    /// Runs the next candidate, and those that may follow it on idle cores.
+    pub(super) fn prefetch(&self, candidates: impl Iterator<Item = Candidate>, trial: Trial) {
+        let mut designs = candidates.filter_map(|it| self.scenario(&it, trial.severity));
+        self.reruns.simulator.prefetch(&mut designs, trial.seed);
     }
 
     /// The distance of a candidate's run from a target. It is infinite if the candidate only trades the failure for a worse one.
@@ -332,7 +341,8 @@ impl<'a> Trials<'a> {
         let mut known = self.table_costs.borrow_mut();
         if known.iter().all(|(other, _)| other != candidate) {
             let designs = [self.design(), &candidate.apply_to(self.design())?];
-            let cost = cost_in_rows(designs, &candidate.nodes(), self.failing.runs[0].seed);
+            let seed = self.failing.runs[0].seed;
+            let cost = cost_in_rows(designs, &candidate.nodes(), seed, self.reruns.simulator);
             known.push((candidate.clone(), cost));
         }
         known.iter().find(|(other, _)| other == candidate)?.1.clone()
@@ -393,7 +403,10 @@ impl<'a> Trials<'a> {
             return missed(first);
         }
         let mut weaknesses = Vec::new();
-        for severity in self.severities.iter().filter(|_| target.is_check()) {
+        let severities = self.severities.iter().filter(|_| target.is_check());
+        let mut harder = severities.clone().filter_map(|it| self.scenario(candidate, *it));
+        self.reruns.simulator.prefetch(&mut harder, first_seed);
+        for severity in severities {
             for seed in seeds.iter().take(MAX_HARDER_SEEDS) {
                 let trial = Trial { severity: *severity, seed: *seed };
                 let after = self.run(candidate, trial)?;

@@ -3,12 +3,14 @@
 use netsplit_base::params::Field;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Slo;
+use netsplit_scenario::editing::change;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::typed::input_text;
-use netsplit_scenario::scenario::{standard_entry, standard_path, value_at};
+use netsplit_scenario::scenario::{standard_entry, standard_path};
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::{Names, Piece, Sentence};
 use serde::Serializer;
+use serde_json::Value;
 
 use super::Candidate;
 use super::candidate::Step;
@@ -143,7 +145,8 @@ impl Remedy {
         let refused = refused.filter(|(change, _)| partial_fix.is_none_or(|it| !it.equals(change)));
         let refusal = refused.map(|(change, reason)| {
             sentence![
-                "one change passes, but",
+                if partial_fix.is_some() { "another change" } else { "one change" },
+                "passes, but",
                 reason,
                 ":",
                 Sentence::list(&change.clauses(), ", and")
@@ -151,7 +154,7 @@ impl Remedy {
             .stop()
         });
         let nothing = "nothing that was tried meets the SLO";
-        let failure = sentence![sentence![nothing, refused.map(|_| "safely")].stop(), refusal];
+        let failure = sentence![nothing, refused.map(|_| "safely")].stop();
         let fix = search.fix_of(index);
         let mut stated = fix
             .map(|it| &it.candidate)
@@ -160,16 +163,18 @@ impl Remedy {
             .chain(refused.map(|(it, _)| it));
         let lone_node = lone_node.filter(|_| !stated.any(Candidate::adds_spare));
         let spare = lone_node.and_then(|node| spare_result(trials, index, node));
+        // The changes that are not recommended come last.
+        let others = sentence![refusal, spare];
         let state = |candidate, verdict| {
             let mut change = Fix::of(candidate, check, verdict, document, trials)?;
-            change.text.push(&spare);
-            change.shared_text.push(&spare);
+            change.text.push(&others);
+            change.shared_text.push(&others);
             Some(Fix { trigger_setting: search.trigger_setting.clone(), ..change })
         };
         let fix = fix.and_then(|fix| state(&fix.candidate, Ok(fix.marks[index])));
         fix.map(Self::Fix)
             .or_else(|| state(partial_fix?, Err(&failure)).map(Self::Mitigation))
-            .unwrap_or_else(|| Self::Nothing(sentence![failure, spare]))
+            .unwrap_or_else(|| Self::Nothing(sentence![failure, others]))
     }
 }
 
@@ -331,29 +336,27 @@ fn short_name(candidate: &Candidate) -> String {
     if all.len() <= MAX_NAME_LENGTH { all } else { format!("{} and more", names[0]) }
 }
 
-/// True if a document would mean something else without its value at `path`, as when another setting has changed that key's default.
-fn overrides_default(document: &Document, path: &str) -> bool {
-    let mut without = document.clone();
-    document.get(path).is_some()
-        && without.set(path, serde_json::Value::Null).is_ok()
-        && without.scenario().ok() != document.scenario().ok()
-}
-
-/// The settings in standard terms, without those that change nothing.
+/// The settings in standard terms, without those that `--set` does not need.
 pub(super) fn set_arguments(
     candidate: &Candidate,
     [original, fixed]: [&Document; 2],
 ) -> Option<Vec<(String, String)>> {
-    let old = original.scenario().ok()?.write();
-    let new = fixed.scenario().ok()?.write();
-    let mut settings = candidate.settings(original);
-    settings.retain(|(path, _)| {
-        value_at(&old, path) != value_at(&new, path)
-            || original.get(path).is_none() && overrides_default(fixed, path)
-    });
-    let arguments = settings.iter().map(|(path, value)| {
+    let argument = |(path, value): &(String, Value)| {
         let (_, value) = standard_entry(fixed.value(), path, value);
         (standard_path(path), if value.is_null() { "none".to_owned() } else { input_text(&value) })
-    });
-    Some(arguments.collect())
+    };
+    let apply = |arguments: &[(String, String)]| {
+        let mut design = original.clone();
+        change(&mut design, arguments).ok()?;
+        Some(design.scenario().ok()?.write())
+    };
+    let mut arguments: Vec<_> = candidate.settings(original).iter().map(argument).collect();
+    let result = apply(&arguments)?;
+    for index in (0..arguments.len()).rev() {
+        let argument = arguments.remove(index);
+        if apply(&arguments).as_ref() != Some(&result) {
+            arguments.insert(index, argument);
+        }
+    }
+    Some(arguments)
 }

@@ -89,7 +89,7 @@ fn delay_lists_become_a_backoff() {
         &call,
         &json!({ "/retry/attempts": 4, "/retry/factor": 4.0, "/retry/cap": "5s" }),
     );
-    assert_eq!(notes, [] as [std::string::String; 0]);
+    assert_eq!(notes, [] as [String; 0]);
     // The fitted delays 1, 2, 4 have the same sum as 1, 1, 5.
     let (call, notes) = import_delays([1, 1, 5]);
     assert_values(&call, &json!({ "/retry/base": "1s", "/retry/factor": 2.0 }));

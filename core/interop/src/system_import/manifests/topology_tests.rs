@@ -197,7 +197,7 @@ fn a_proxy_has_its_routes_in_a_config_map() {
     let app = workload("app", "Deployment", &json!({ "image": "app" }));
     let model = import(&[&json!([proxy, routes, app]).to_string()]).unwrap();
     assert_eq!((entry(&model), &node(&model, "in")["to"]), (&json!("in"), &json!({ "app": 1 })));
-    assert_eq!(model.report.unknown_addresses, [] as [std::string::String; 0]);
+    assert_eq!(model.report.unknown_addresses, [] as [String; 0]);
 }
 
 #[test]

@@ -265,7 +265,7 @@ fn a_run_has_its_own_figure_whatever_was_requested_before() {
 
 #[test]
 fn a_screen_simulates_its_run_its_trace_and_the_run_without_the_incident_once_each() {
-    let design = |factor: u32, bound: &str| {
+    let design = |factor: u32, slo: &str| {
         let document = Document::from_value(serde_json::json!({
             "v": 1, "duration": "8s",
             "nodes": {
@@ -274,17 +274,22 @@ fn a_screen_simulates_its_run_its_trace_and_the_run_without_the_incident_once_ea
             },
             "workload": { "users": { "loop": "open", "to": "app", "rate": "40/s" } },
             "faults": [{ "fault": "slow", "target": "app", "factor": factor, "at": "2s", "duration": "3s" }],
-            "slos": [format!("p99 <= {bound}")]
+            "slos": [slo]
         }));
         ScenarioText::from(&document.unwrap())
     };
     // The trigger of a failed SLO is confirmed on the next seed, with and without the incident.
-    for (bound, own_runs, calm_runs) in [("20ms", 3, 2), ("10s", 2, 1)] {
+    // The Impact takes the calm run from the verdict `recovers`, whose evaluation the store does not count.
+    for (slo, own_runs, calm_runs) in
+        [("p99 <= 20ms", 3, 2), ("p99 <= 10s", 2, 1), ("recovers", 2, 0)]
+    {
         let mut session = Session::new();
-        // The third screen returns to the first design.
+        // A stronger incident has the same calm runs, and the third screen returns to the first design.
         let runs = own_runs + calm_runs;
-        for (run, factor, total) in [(1, 10, runs), (2, 20, 2 * runs), (3, 10, 2 * runs)] {
-            let scenario = design(factor, bound);
+        for (run, factor, total) in
+            [(1, 10, runs), (2, 20, runs + own_runs), (3, 10, runs + own_runs)]
+        {
+            let scenario = design(factor, slo);
             let request =
                 RunRequest { run, scenario: scenario.clone(), seed: 1, view: View::default() };
             session.receive(Message::Run(request));
@@ -299,7 +304,7 @@ fn a_screen_simulates_its_run_its_trace_and_the_run_without_the_incident_once_ea
             }));
             let responses = drain_responses(&mut session);
             assert!(responses.iter().any(|response| matches!(response, Response::Reviewed(..))));
-            assert_eq!(session.simulation_count(), total, "screen {run} with a bound of {bound}");
+            assert_eq!(session.simulation_count(), total, "screen {run} with {slo}");
         }
     }
 }

@@ -4,6 +4,7 @@ mod extent;
 pub(super) mod faults;
 pub(crate) mod focus;
 
+use std::rc::Rc;
 use std::sync::Arc;
 
 use netsplit_base::collections::SortedMap;
@@ -102,6 +103,13 @@ pub struct Profile {
 
 /// The traced rerun that produces a [`Profile`]. It can be advanced incrementally.
 pub struct Profiler {
+    selection: Selection,
+    simulation: Simulation,
+    lineage: Lineage,
+}
+
+/// The requests and harms of a run that one [`Profile`] is about.
+struct Selection {
     plan: Arc<Plan>,
     recording: Arc<Recording>,
     summary: Summary,
@@ -114,13 +122,36 @@ pub struct Profiler {
     topic_harms: Vec<((Harm, String), Vec<Part>)>,
     /// The ids of the metrics and verdicts whose causes are followed to their roots.
     subjects: Vec<String>,
-    simulation: Simulation,
-    lineage: Lineage,
+    /// The requests to trace.
+    followed: Vec<u32>,
 }
 
 impl Profiler {
     /// Selects requests from a finished run, and prepares its rerun. `summary` and `seed` must be that run's.
     pub fn new(plan: &Arc<Plan>, recording: &Arc<Recording>, summary: Summary, seed: u32) -> Self {
+        Self::of(Selection::of_whole_run(plan, recording, summary), seed)
+    }
+
+    fn of(selection: Selection, seed: u32) -> Self {
+        let Selection { plan, recording, followed, .. } = &selection;
+        let simulation = traced_rerun(plan, recording, seed, followed);
+        Self { selection, simulation, lineage: Lineage::default() }
+    }
+
+    /// Simulates at most `events` events.
+    pub fn advance(&mut self, events: u32) -> Progress {
+        self.lineage.advance(&mut self.simulation, events)
+    }
+
+    /// Completes the rerun.
+    pub fn finish(mut self) -> Profile {
+        while self.advance(u32::MAX) == Progress::Running {}
+        self.selection.profile(&self.simulation.finish(), Instant::NEVER, self.lineage.into())
+    }
+}
+
+impl Selection {
+    fn of_whole_run(plan: &Arc<Plan>, recording: &Arc<Recording>, summary: Summary) -> Self {
         let facts = EvaluationContext::new(plan, recording);
         let (from, to) = facts.window();
         let operations = &recording.operations;
@@ -169,8 +200,7 @@ impl Profiler {
         };
         Self {
             latencies: measured_requests.iter().map(latency).collect(),
-            simulation: traced_rerun(plan, recording, seed, &followed),
-            lineage: Lineage::default(),
+            followed,
             plan: Arc::clone(plan),
             recording: Arc::clone(recording),
             summary,
@@ -179,11 +209,6 @@ impl Profiler {
             harms,
             topic_harms,
         }
-    }
-
-    /// Simulates at most `events` events.
-    pub fn advance(&mut self, events: u32) -> Progress {
-        self.lineage.advance(&mut self.simulation, events)
     }
 
     /// Joins each failed verdict to the first harm to data whose witness is in its counterexample, or else to a harm that violates it.
@@ -220,16 +245,17 @@ impl Profiler {
         violations.collect()
     }
 
-    /// Completes the rerun.
-    pub fn finish(mut self) -> Profile {
-        while self.advance(u32::MAX) == Progress::Running {}
+    /// Reads a traced rerun up to `end`. That may have followed other requests too.
+    fn profile(mut self, rerun: &Recording, end: Instant, lineage: Rc<Lineage>) -> Profile {
         let violations = self.harm_by_verdict();
         let plan = &self.plan;
         let recording = &*self.recording;
         let summary = self.summary;
-        let rerun = self.simulation.finish();
-        let traced_run = TracedRun::new(plan, recording, &rerun.steps)
-            .with_lineage(self.lineage, &rerun.annotations);
+        sort::ascending(&mut self.followed);
+        let mut steps = rerun.steps.clone();
+        steps.retain(|step| step.at <= end && self.followed.binary_search(&step.request).is_ok());
+        let traced_run =
+            TracedRun::new(plan, recording, &steps).with_lineage(lineage, &rerun.annotations);
         let seconds = EvaluationContext::new(plan, recording).seconds().max(1e-9);
         let attempt_rates = recording.routes.iter().map(|route| {
             (route.window.attempts as f64 / seconds, route.window.originals as f64 / seconds)

@@ -1,5 +1,6 @@
 //! Profiles only some results of a run. The rerun ends soon after their last witness, and does not start if the recording has their causes.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
 use netsplit_base::result_names::split_metric_id;
@@ -8,7 +9,6 @@ use netsplit_base::summary::Summary;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::simulation::Progress;
-use netsplit_engine::simulation::lineage::Lineage;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::cause::Harm;
 use netsplit_scenario::runner::Run;
@@ -16,10 +16,9 @@ use netsplit_scenario::runner::Run;
 use super::super::chain::RECOVERY_VERDICT;
 use super::super::latency::{LatencyBand, TRACES_PER_PERCENTILE};
 use super::{
-    MAX_WITNESSES, Profile, Profiler, sample_parts, stalled_request, stratified_sample,
+    MAX_WITNESSES, Profile, Profiler, Selection, sample_parts, stalled_request, stratified_sample,
     untraced_witnesses,
 };
-use crate::experiment::traced_rerun;
 
 /// The number of traced requests. A main cause needs fewer than a comparison of two runs.
 const SAMPLE_SIZE: usize = 100;
@@ -46,49 +45,64 @@ impl Profile {
                 return None;
             }
         }
-        Some(profiler.finish())
+        Some(profiler.finish().0)
     }
 }
 
 /// The traced rerun for some results of a run. Its profile does not depend on the slices in which it advances.
 pub(crate) struct FocusedProfiler {
     profiler: Profiler,
-    /// The fraction of the run to repeat.
+    /// The fraction of the run that those results need.
     fraction: f64,
+    /// The selection of [`Profiler::new`], if the same rerun serves it too.
+    whole_run: Option<Selection>,
 }
 
 impl FocusedProfiler {
     /// Prepares the rerun for the metrics and verdicts `ids`; `None` if it has more than about `max_events` events.
     pub(crate) fn new(run: &Run, seed: u32, ids: &[String], max_events: f64) -> Option<Self> {
-        let mut profiler = Profiler::untraced(run, seed, ids);
-        let (followed, end) = profiler.select_requests(run, ids);
+        let mut selection = Selection::untraced(run, ids);
+        let (followed, end) = selection.select_requests(run, ids);
         let fraction = end.as_secs() / run.recording.end.as_secs();
         if fraction.min(1.0) * run.recording.events as f64 > max_events {
             return None;
         }
-        profiler.simulation = profiler.simulation.following(&followed);
-        Some(Self { profiler, fraction })
+        let profiler = Profiler::of(Selection { followed, ..selection }, seed);
+        Some(Self { profiler, fraction, whole_run: None })
+    }
+
+    /// Also profiles the whole run.
+    pub(crate) fn with_whole_run(mut self) -> Self {
+        let Selection { plan, recording, summary, .. } = &self.profiler.selection;
+        let whole_run = Selection::of_whole_run(plan, recording, summary.clone());
+        self.profiler.simulation = self.profiler.simulation.following(&whole_run.followed);
+        Self { whole_run: Some(whole_run), ..self }
     }
 
     /// Simulates about `events` events.
     pub(crate) fn advance(&mut self, events: u32) -> Progress {
         let is_running = (0..events.div_ceil(EVENTS_PER_SLICE)).all(|_| {
-            self.profiler.simulation.progress() < self.fraction
+            (self.whole_run.is_some() || self.profiler.simulation.progress() <= self.fraction)
                 && self.profiler.advance(EVENTS_PER_SLICE) == Progress::Running
         });
         if is_running { Progress::Running } else { Progress::Ended }
     }
 
-    /// The profile, once the rerun has ended.
-    pub(crate) fn finish(mut self) -> Profile {
-        self.profiler.simulation.cut_short();
-        self.profiler.finish()
+    /// The profile of the results and that of the whole run, once the rerun has ended.
+    pub(crate) fn finish(self) -> (Profile, Option<Profile>) {
+        let Profiler { selection, mut simulation, lineage } = self.profiler;
+        simulation.cut_short();
+        let (rerun, lineage) = (simulation.finish(), Rc::new(lineage));
+        let end = Instant::ZERO + selection.plan.duration.scaled(self.fraction.min(1.0));
+        let whole_run =
+            self.whole_run.map(|it| it.profile(&rerun, Instant::NEVER, Rc::clone(&lineage)));
+        (selection.profile(&rerun, end, lineage), whole_run)
     }
 }
 
-impl Profiler {
-    /// A profiler with the harms that may explain `ids`, which follows no request yet.
-    fn untraced(run: &Run, seed: u32, ids: &[String]) -> Self {
+impl Selection {
+    /// A selection with the harms that may explain `ids`, which follows no request yet.
+    fn untraced(run: &Run, ids: &[String]) -> Self {
         let facts = EvaluationContext::new(&run.plan, &run.recording);
         let mut harms = Vec::new();
         let has_verdict = ids.iter().any(|id| run.summary.verdict(id).is_some());
@@ -111,8 +125,7 @@ impl Profiler {
             harms,
             topic_harms: super::topic_harms(&facts),
             subjects: ids.to_vec(),
-            simulation: traced_rerun(&run.plan, &run.recording, seed, &[]),
-            lineage: Lineage::default(),
+            followed: Vec::new(),
         }
     }
 
