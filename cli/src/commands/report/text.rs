@@ -43,7 +43,7 @@ struct Layout {
     max_areas: usize,
 }
 
-/// The first layout that fits one screen, which grows by a line for each node.
+/// Formats the report with the most detail that fits `MAX_LINES` plus one line for each node.
 pub(super) fn plain(findings: &Findings<'_>, gate_reasons: &[String]) -> String {
     let table = findings.table();
     let headline = headline(findings, &table);
