@@ -67,17 +67,17 @@ async function moveWithCores(world, cores) {
   const workerCount = page.workers().length;
   await afterRun(page, () => slider(page, "rate").press("PageUp"));
   const text = await page.locator(".simple .because:not(.is-pending)").innerText();
-  // A helper's start does not delay the statement.
-  while (cores > 2 && page.workers().length === workerCount) await page.waitForTimeout(50);
+  // The start of the helpers does not delay the statement.
+  while (page.workers().length < workerCount + cores - 3) await page.waitForTimeout(50);
   return { text, startedWorkers: page.workers().length - workerCount };
 }
 
 export const tests = {
-  "a spare core gets a second worker, and the statement stays the same": async (world) => {
+  "each spare core gets a helper, and the statement stays the same": async (world) => {
     firefoxCannot("list workers");
     const alone = await moveWithCores(world, 2);
     assert.equal(alone.startedWorkers, 0);
-    assert.deepEqual(await moveWithCores(world, 8), { text: alone.text, startedWorkers: 1 });
+    assert.deepEqual(await moveWithCores(world, 6), { text: alone.text, startedWorkers: 3 });
   },
 
   "a statement brings its number to the stage, and no callout repeats it": statementMatchesScreen,

@@ -454,7 +454,7 @@ impl State {
             | Response::Stepped { .. }
             | Response::Checkpoint(_)
             | Response::Delegate(..)
-            | Response::Measured(_)
+            | Response::Measured(..)
             | Response::Written { .. } => Effects::new(),
         }
     }

@@ -136,8 +136,8 @@ impl Samples {
 }
 
 impl Jobs<Sampler> for Samples {
-    fn setup_request(&self) -> SamplerRequest {
-        SamplerRequest::Plan(self.designs.clone())
+    fn setup_request(&self) -> Option<SamplerRequest> {
+        Some(SamplerRequest::Plan(self.designs.clone()))
     }
 
     fn next(&mut self, _: bool) -> Option<SamplerRequest> {
@@ -244,7 +244,7 @@ mod tests {
     /// Executes every queued run, and returns the number of runs.
     fn run_queued(samples: &mut Samples) -> usize {
         let mut sampler = Sampler::default();
-        sampler.execute(samples.setup_request());
+        sampler.execute(samples.setup_request().unwrap());
         let mut runs = 0;
         while let Some(request) = samples.next(true) {
             samples.take(sampler.execute(request).unwrap());

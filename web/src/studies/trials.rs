@@ -64,8 +64,8 @@ impl Trials {
 }
 
 impl Jobs<Sampler> for Trials {
-    fn setup_request(&self) -> SamplerRequest {
-        SamplerRequest::Plan(Vec::new())
+    fn setup_request(&self) -> Option<SamplerRequest> {
+        Some(SamplerRequest::Plan(Vec::new()))
     }
 
     fn next(&mut self, is_first: bool) -> Option<SamplerRequest> {

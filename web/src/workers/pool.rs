@@ -1,4 +1,4 @@
-//! A pool of workers that run simulations in parallel, one job at a time each: those of a study, or the cells of the weak points.
+//! A pool of workers that run simulations in parallel, one job at a time each: those of a study, the cells of the weak points, or the seeds of a finding.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -28,12 +28,22 @@ impl Service for Sampler {
     }
 }
 
-const MAX_WORKERS: f64 = 4.0;
+const MAX_WORKERS: usize = 4;
+
+/// The number of workers that have a core of their own, if others keep `busy_cores`.
+pub(crate) fn spare_cores(busy_cores: usize) -> usize {
+    let cores = browser::window().navigator().hardware_concurrency() as usize;
+    cores.saturating_sub(busy_cores).min(MAX_WORKERS)
+}
 
 /// Work that is distributed over the workers of a pool.
 pub(crate) trait Jobs<S: Service> {
     /// The first request to each worker.
-    fn setup_request(&self) -> S::Request;
+    fn setup_request(&self) -> Option<S::Request>;
+    /// The most workers. By default, one core is left for the page.
+    fn worker_count(&self) -> usize {
+        spare_cores(1)
+    }
     /// Returns the next request for an idle worker. `None` is not final: a later response may make more work available.
     fn next(&mut self, is_first: bool) -> Option<S::Request>;
     /// Records a response.
@@ -84,6 +94,11 @@ impl<S: Service> Pool<S> {
         workers.clients.first().is_some_and(|client| !client.is_ready())
     }
 
+    /// Offers the idle workers the jobs that the task has gained.
+    pub(crate) fn wake(&self) {
+        self.0.borrow_mut().assign_jobs();
+    }
+
     fn add_worker(&self, index: usize) {
         let weak = Rc::downgrade(&self.0);
         let client = Client::start(None, move |event| {
@@ -92,16 +107,17 @@ impl<S: Service> Pool<S> {
             }
         });
         let mut workers = self.0.borrow_mut();
-        client.request(&workers.task.borrow().setup_request());
+        if let Some(request) = workers.task.borrow().setup_request() {
+            client.request(&request);
+        }
         workers.clients.push(client);
     }
 
     fn receive(&self, index: usize, event: Event<S::Response>) {
-        // Start the other workers once the first worker is ready, so that the binary is downloaded only once. Leave one CPU core for the page.
+        // Start the other workers once the first worker is ready, so that the binary is downloaded only once.
         if index == 0 && matches!(event, Event::Ready) {
-            let processors = browser::window().navigator().hardware_concurrency();
-            (1..(processors - 1.0).clamp(1.0, MAX_WORKERS) as usize)
-                .for_each(|index| self.add_worker(index));
+            let count = self.0.borrow().task.borrow().worker_count();
+            (1..count).for_each(|index| self.add_worker(index));
         }
         self.0.borrow_mut().update(index, event);
         let on_change = self.0.borrow().on_change.clone();
@@ -111,14 +127,14 @@ impl<S: Service> Pool<S> {
 
 impl<S: Service> Workers<S> {
     fn update(&mut self, index: usize, event: Event<S::Response>) {
-        let mut task = self.task.borrow_mut();
         match event {
             Event::Ready => {}
             Event::Unneeded => return,
-            Event::Progress(result) => return task.take(result),
-            Event::Response(result) => task.take(result),
+            Event::Progress(result) => return self.task.borrow_mut().take(result),
+            Event::Response(result) => self.task.borrow_mut().take(result),
             Event::Failed(failure) => {
                 self.clients.clear();
+                self.idle.clear();
                 let task = Rc::clone(&self.task);
                 let on_change = self.on_change.clone();
                 return js_sys::futures::spawn_local(async move {
@@ -129,6 +145,11 @@ impl<S: Service> Workers<S> {
             }
         }
         self.idle.push(index);
+        self.assign_jobs();
+    }
+
+    fn assign_jobs(&mut self) {
+        let mut task = self.task.borrow_mut();
         self.idle.retain(|&index| {
             let job = task.next(index == 0);
             job.inspect(|job| self.clients[index].request(job)).is_none()

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Documents;
 use super::Response;
-use super::delegation::Helper;
+use super::delegation::Helpers;
 use crate::finding::{FindingJob, FindingOptions};
 
 /// Identifies a finding.
@@ -50,19 +50,19 @@ impl Explainer {
         self.pending_request.is_none()
     }
 
-    /// Simulates up to `events` events. Returns a run for the helper, or the finding once it is complete.
+    /// Simulates up to `events` events. Returns a run for a helper, or the finding once it is complete.
     pub(super) fn advance(
         &mut self,
         events: u32,
         store: &mut RunStore,
         documents: &Documents,
-        helper: &mut Helper,
+        helpers: &mut Helpers,
     ) -> Option<Response> {
         let request = self.pending_request.take()?;
         let mut job = self.job.take().or_else(|| request.start(store, documents))?;
         let before = request.before.as_ref().unwrap_or(&request.run);
-        let delegation = helper.delegate(&job, [&before.0, &request.run.0], store);
-        if let Some(run) = helper.run_meanwhile(&job, store) {
+        let delegation = helpers.delegate(&job, [&before.0, &request.run.0], store);
+        if let Some(run) = helpers.run_meanwhile(&job, store) {
             store.advance(&run, Detail::Answers, events);
         } else if delegation.is_none()
             && let Some(finding) = job.advance(events, store)

@@ -13,6 +13,7 @@ use netsplit_labs::link::baseline::with_short_baseline;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
+use super::delegation::{DelegatedRun, Ticket};
 use super::edit_command::EditRequest;
 use super::explainer::FindingRequest;
 use super::moves::Move;
@@ -34,12 +35,12 @@ pub enum Message {
     Prefetch(Prefetch),
     /// Computes a finding.
     Find(FindingRequest),
-    /// Says that the page can pass on a [`Response::Delegate`].
-    OfferHelper,
-    /// Asks a helper for the results of a scenario and a seed.
-    Measure(ScenarioText, u32),
-    /// The helper's results of the run that was last delegated.
-    Measured(RunResults),
+    /// Says that the page can pass on this many of [`Response::Delegate`] at a time.
+    OfferHelpers(u32),
+    /// Asks a helper for the results of a run.
+    Measure(DelegatedRun),
+    /// A helper's results.
+    Measured(Ticket, RunResults),
     /// Asks for the request from which a new session can resume. There is none while work remains, or if the last run is not reproducible.
     Checkpoint,
     /// Repeats another session's last run, without sending its result.

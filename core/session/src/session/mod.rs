@@ -62,7 +62,7 @@ use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::Serialize;
 
-use delegation::Helper;
+use delegation::{Helpers, Ticket};
 use explainer::Explainer;
 use message::{RunQuery, RunRequest};
 use prefetch::Prefetcher;
@@ -109,9 +109,9 @@ pub struct Session {
     /// The further seeds of the run on screen.
     seed_check: Option<SeedCheck>,
     reviewer: Reviewer,
-    helper: Helper,
+    helpers: Helpers,
     /// The run that this session computes as the helper of another.
-    measured_run: Option<PlannedRun>,
+    measured_run: Option<(Ticket, PlannedRun)>,
     prefetcher: Prefetcher,
     responses: VecDeque<Response>,
     wants_early_frame: bool,
@@ -331,13 +331,15 @@ impl Session {
         } else if self.tracing_rerun.is_some() {
             self.advance_tracing_rerun(events);
         } else if !self.explainer.is_idle() {
-            let Self { explainer, documents, store, responses, helper, .. } = self;
-            responses.extend(explainer.advance(events, store, documents, helper));
-        } else if let Some(run) = self.measured_run.take() {
+            let Self { explainer, documents, store, responses, helpers, .. } = self;
+            responses.extend(explainer.advance(events, store, documents, helpers));
+        } else if let Some((ticket, run)) = self.measured_run.take() {
             let stored = self.store.advance(&run, Detail::Answers, events);
             match stored.and_then(|run| run.answers.as_deref()) {
-                Some(results) => self.responses.push_back(Response::Measured(results.clone())),
-                None => self.measured_run = Some(run),
+                Some(results) => {
+                    self.responses.push_back(Response::Measured(ticket, results.clone()));
+                }
+                None => self.measured_run = Some((ticket, run)),
             }
         } else if self.seed_check.is_some() && (!self.expects_move || self.prefetcher.is_idle()) {
             self.advance_seed_check(events);

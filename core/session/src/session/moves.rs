@@ -4,7 +4,7 @@ use netsplit_analysis::experiment::store::View;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
-use super::delegation::Helper;
+use super::delegation::Helpers;
 use super::edit_command::EditRequest;
 use super::explainer::Explainer;
 use super::message::{Message, Reading, RunRequest};
@@ -100,12 +100,13 @@ impl Session {
                     self.explainer = Explainer::new(request);
                 }
             }
-            Message::OfferHelper => self.helper = Helper::Idle,
-            Message::Measure(scenario, seed) => {
-                self.measured_run = self.plan_run(&scenario, seed).ok();
+            Message::OfferHelpers(count) => self.helpers = Helpers::new(count),
+            Message::Measure(request) => {
+                let run = self.plan_run(&request.scenario, request.seed).ok();
+                self.measured_run = run.map(|run| (request.ticket, run));
             }
-            Message::Measured(results) => {
-                if let Some(key) = self.helper.finish() {
+            Message::Measured(ticket, results) => {
+                if let Some(key) = self.helpers.finish(ticket) {
                     self.store.insert_answers(&key, results);
                 }
             }

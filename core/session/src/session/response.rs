@@ -12,11 +12,11 @@ use netsplit_base::topology::Topology;
 use netsplit_formats::run_export::Format;
 use netsplit_labs::link::LinkPrefix;
 use netsplit_replay::figures::{Figure, FigureName};
-use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::EditResult;
 use super::curves::Point;
+use super::delegation::{DelegatedRun, Ticket};
 use super::explainer::FindingKey;
 use super::message::RunRequest;
 use crate::finding::Finding;
@@ -141,10 +141,10 @@ pub enum Response {
     Reviewed(u32, Box<Review>),
     /// The results of further seeds for the run with this number, whose passes were pending.
     Settled(u32, SeedFindings),
-    /// A scenario and a seed for the helper.
-    Delegate(ScenarioText, u32),
+    /// A run for a helper.
+    Delegate(DelegatedRun),
     /// The answer to `Message::Measure`.
-    Measured(RunResults),
+    Measured(Ticket, RunResults),
     /// The answer to `Message::Checkpoint`.
     Checkpoint(RunRequest),
 }
@@ -160,7 +160,6 @@ impl Response {
                 | Self::Reviewed(..)
                 | Self::Settled(..)
                 | Self::Delegate(..)
-                | Self::Measured(_)
                 | Self::Checkpoint(_)
         )
     }

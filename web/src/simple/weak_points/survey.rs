@@ -18,8 +18,8 @@ struct Survey {
 }
 
 impl Jobs<Surveyor> for Survey {
-    fn setup_request(&self) -> SurveyRequest {
-        SurveyRequest::Open(self.key.clone())
+    fn setup_request(&self) -> Option<SurveyRequest> {
+        Some(SurveyRequest::Open(self.key.clone()))
     }
 
     fn next(&mut self, _: bool) -> Option<SurveyRequest> {

@@ -65,7 +65,7 @@ impl Lane {
             | Response::Reviewed(..)
             | Response::Settled(..)
             | Response::Delegate(..)
-            | Response::Measured(_)
+            | Response::Measured(..)
             | Response::Checkpoint(_) => return None,
             Response::Ran { run, .. } | Response::Refused { run, .. } => (Self::Run, *run),
             Response::Amended(_) => (Self::Edit, 0),

@@ -24,6 +24,7 @@ use super::client::{Client, Event, Failure};
 use crate::browser::download;
 use crate::ui::shared::Shared;
 use codec::{Output, Simulator};
+use delegation::Helpers;
 use lane::{Lane, LaneState};
 
 /// An event that the client reports to the page.
@@ -60,8 +61,8 @@ pub struct SessionClient(Rc<RefCell<SessionState>>);
 
 struct SessionState {
     client: Option<Client<Simulator>>,
-    /// It lasts no longer than `client`, for whose worker it computes.
-    helper: Option<Client<Simulator>>,
+    /// They last no longer than `client`, for whose worker they compute.
+    helpers: Option<Helpers>,
     lanes: [LaneState; Lane::COUNT],
     /// The number of the last run that a move started in this worker.
     last_started_run: Option<u32>,
@@ -87,7 +88,7 @@ impl SessionClient {
     pub fn start(worker: Option<Worker>, on_report: Callback<Report>) -> Self {
         let client = Self(Rc::new(RefCell::new(SessionState {
             client: None,
-            helper: None,
+            helpers: None,
             lanes: Default::default(),
             last_started_run: None,
             last_completed_run: None,
@@ -110,8 +111,8 @@ impl SessionClient {
         });
         let mut state = self.0.borrow_mut();
         state.client = Some(client);
-        if delegation::is_useful() {
-            state.send(&Message::OfferHelper);
+        if let count @ 1.. = delegation::count() {
+            state.send(&Message::OfferHelpers(count as u32));
         }
         if let Some(checkpoint) = state.checkpoint.take() {
             state.send(&Message::Resume(checkpoint));
@@ -133,13 +134,12 @@ impl SessionClient {
             | Event::Response(Output::Reports(reports)) => {
                 for report in reports {
                     if let Report::Response(response) = &report
-                        && let Response::Delegate(scenario, seed) = &**response
+                        && let Response::Delegate(run) = &**response
                     {
                         let mut state = self.0.borrow_mut();
-                        let helper = state
-                            .helper
-                            .get_or_insert_with(|| delegation::start(Rc::downgrade(&self.0)));
-                        helper.request(&Message::Measure(scenario.clone(), *seed));
+                        let start = || Helpers::start(Rc::downgrade(&self.0));
+                        let helpers = state.helpers.get_or_insert_with(start);
+                        helpers.request(Message::Measure(run.clone()));
                         continue;
                     }
                     self.0.borrow_mut().record(&report);
@@ -155,7 +155,7 @@ impl SessionClient {
         long_runs::set_progress(self, None);
         let mut state = self.0.borrow_mut();
         let had_started = state.client.take().is_some_and(|client| client.is_ready());
-        state.helper = None;
+        state.helpers = None;
         let pending_lanes = std::mem::take(&mut state.lanes);
         let on_report = state.on_report.clone();
         drop(state);
@@ -252,7 +252,7 @@ impl SessionState {
             && let Response::Checkpoint(run) = &**response
             && self.awaits_checkpoint.get()
         {
-            (self.client, self.helper, self.checkpoint) = (None, None, Some(run.clone()));
+            (self.client, self.helpers, self.checkpoint) = (None, None, Some(run.clone()));
         }
         let Some((lane, run)) = Lane::of_report(report) else { return };
         match report {

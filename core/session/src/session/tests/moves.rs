@@ -183,12 +183,12 @@ fn a_move_takes_at_most_fourteen_simulations_and_keeps_its_sentence() {
     assert_eq!(show_rate(&mut session, 4, Some(5), 30).1[0], 0, "an earlier position is known");
 }
 
-/// The finding of a move from 10/s to 30/s, and the session's number of simulations. A helper answers after every `delay` slices of work.
-fn find_with_helper(delay: Option<u32>) -> (Finding, u32) {
-    let (mut session, mut helper) = (Session::new(), Session::new());
+/// The finding of a move from 10/s to 30/s, and the session's number of simulations. The helpers answer after every `delay` slices of work, the last first.
+fn find_with_helpers(count: u32, delay: u32) -> (Finding, u32) {
+    let (mut session, mut delegated) = (Session::new(), Vec::new());
     let [before, after] =
         ["10/s", "30/s"].map(|rate| (ScenarioText::from(&lab_with_rate(rate)), 1));
-    session.receive(Message::OfferHelper);
+    session.receive(Message::OfferHelpers(count));
     let key =
         FindingKey { run: 2, before: Some(1), variant: None, brief: FindingOptions::default() };
     let scenario = after.0.clone();
@@ -198,13 +198,16 @@ fn find_with_helper(delay: Option<u32>) -> (Finding, u32) {
     let finding = (1..100_000).find_map(|slice| {
         match session.work(2_000) {
             Some(Response::Found(found)) => return Some(found.1),
-            Some(Response::Delegate(text, seed)) => helper.receive(Message::Measure(text, seed)),
+            Some(Response::Delegate(run)) => delegated.push(run),
             _ => {}
         }
-        if delay.is_some_and(|delay| slice % delay == 0)
-            && let Some(Response::Measured(results)) = drain_responses(&mut helper).pop()
-        {
-            session.receive(Message::Measured(results));
+        assert!(delegated.len() <= count as usize, "a helper has one run at a time");
+        while let Some(run) = delegated.pop_if(|_| slice % delay == 0) {
+            let mut helper = Session::new();
+            helper.receive(Message::Measure(run));
+            if let Some(Response::Measured(ticket, results)) = drain_responses(&mut helper).pop() {
+                session.receive(Message::Measured(ticket, results));
+            }
         }
         None
     });
@@ -212,11 +215,11 @@ fn find_with_helper(delay: Option<u32>) -> (Finding, u32) {
 }
 
 #[test]
-fn a_helper_takes_runs_and_never_changes_or_blocks_the_finding() {
-    let (alone, all_runs) = find_with_helper(None);
-    for delay in [1, 3, 11] {
-        let (finding, own_runs) = find_with_helper(Some(delay));
-        assert_eq!(finding, alone, "with a delay of {delay}");
+fn helpers_take_runs_and_never_change_or_block_the_finding() {
+    let (alone, all_runs) = find_with_helpers(0, 1);
+    for (count, delay) in [(1, 1), (1, 3), (1, 11), (4, 1), (4, 11), (4, u32::MAX)] {
+        let (finding, own_runs) = find_with_helpers(count, delay);
+        assert_eq!(finding, alone, "with {count} helpers and a delay of {delay}");
         assert!(delay > 1 || own_runs < all_runs, "{own_runs} of {all_runs} runs");
     }
 }
