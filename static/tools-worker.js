@@ -39,8 +39,8 @@ const grade = ({ challenge, solution }) => JSON.parse(tools.gradeSolution(challe
 /** @param {{ scenario: string, seed: number, tile?: string }} job */
 const findFixes = ({ scenario, seed, tile }) => JSON.parse(tools.findFixes(scenario, seed, tile, () => report({ ran: true })));
 
-/** @param {{ scenario: string, seed: number }} job */
-const findChanges = ({ scenario, seed }) => tools.findChanges(scenario, seed, () => report({ ran: true }));
+/** @param {{ scenario: string, seed: number, known?: Uint8Array }} job */
+const findChanges = ({ scenario, seed, known }) => tools.findChanges(scenario, seed, known, () => report({ ran: true }));
 
 /** @param {{ request: string }} job */
 const drawPicture = ({ request }) => tools.drawPicture(request, () => report({ ran: true }));

@@ -18,7 +18,8 @@ use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::sentence::{Mention, Sentence, TextSpan};
 use netsplit_session::session::checks::checks;
-use netsplit_session::weak_points::ProposedChange;
+use netsplit_session::weak_points::{KnownResults, ProposedChange};
+use netsplit_worker::protocol;
 use serde_json::{Value, json};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -148,23 +149,23 @@ pub fn find_fixes(
     to_json_result(Document::parse(scenario).and_then(offer))
 }
 
-/// The changes that clear most weak points, as a list of [`ProposedChange`]. `on_run` is called as the search goes on.
+/// The changes that clear most weak points, as a list of [`ProposedChange`]. `known` holds packed [`KnownResults`], and `on_run` is called as the search goes on.
 ///
 /// # Errors
 /// If the scenario is invalid.
 #[wasm_bindgen(js_name = findChanges, skip_typescript)]
-pub fn find_changes(scenario: &str, seed: u32, on_run: &Function) -> Result<String, String> {
+pub fn find_changes(
+    scenario: &str,
+    seed: u32,
+    known: &JsValue,
+    on_run: &Function,
+) -> Result<String, String> {
     let on_run = || drop(on_run.call0(&JsValue::NULL));
     let propose = |survey: Survey| {
-        let cells = survey.incidents().iter().map(|incident| survey.cell(incident));
-        let cells: Vec<_> = cells.inspect(|_| on_run()).collect();
-        let changes = weak_points::changes(
-            &survey,
-            &cells,
-            &survey.load(),
-            DEFAULT_CHANGES,
-            &InTurn(&on_run),
-        );
+        let known: KnownResults = protocol::unpack(known).unwrap_or_default();
+        let (cells, load) = known.complete(&survey, &on_run);
+        let changes =
+            weak_points::changes(&survey, &cells, &load, DEFAULT_CHANGES, &InTurn(&on_run));
         let changes = changes.iter().map(|change| ProposedChange {
             text: page_text(&change.text),
             gain: page_text(&change.gain),

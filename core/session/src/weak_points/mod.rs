@@ -11,7 +11,9 @@ mod surveyor;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use netsplit_analysis::weak_points::{self, Cell, CellKey, Explanation, FailureMode, Table};
+use netsplit_analysis::weak_points::{
+    self, Cell, CellKey, Explanation, FailureMode, Survey, Table,
+};
 use netsplit_base::params::{Issue, Issues};
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
@@ -58,6 +60,32 @@ pub struct ProposedChange {
 pub fn assignments(settings: &[String]) -> Vec<(String, String)> {
     let pairs = settings.iter().map(|setting| setting.split_once('=').unwrap_or((setting, "")));
     pairs.map(|(path, text)| (path.to_owned(), text.to_owned())).collect()
+}
+
+/// The finished results of a table. The search for changes takes them, so that they do not run twice.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct KnownResults {
+    cells: Vec<Option<Arc<Cell>>>,
+    load: Option<Arc<weak_points::LoadLimit>>,
+}
+
+impl KnownResults {
+    /// The cells and the load of `survey`, which must be of the same design and seed. `on_run` is called for each missing cell.
+    pub fn complete(
+        &self,
+        survey: &Survey,
+        on_run: &dyn Fn(),
+    ) -> (Vec<Cell>, weak_points::LoadLimit) {
+        let cell = |(index, incident)| {
+            let known = self.cells.get(index).and_then(Option::as_deref).cloned();
+            known.unwrap_or_else(|| {
+                on_run();
+                survey.cell(incident)
+            })
+        };
+        let cells = survey.incidents().iter().enumerate().map(cell).collect();
+        (cells, self.load.as_deref().cloned().unwrap_or_else(|| survey.load()))
+    }
 }
 
 /// How much of a table is wanted.
@@ -122,6 +150,11 @@ impl WeakPoints {
     /// The design.
     pub fn key(&self) -> &SurveyKey {
         &self.key
+    }
+
+    /// The results so far.
+    pub fn known_results(&self) -> KnownResults {
+        KnownResults { cells: self.cells.clone(), load: self.load.clone() }
     }
 
     /// The parts to draw.

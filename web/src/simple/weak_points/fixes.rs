@@ -4,7 +4,7 @@ use js_sys::futures::spawn_local;
 use js_sys::{Function, Object};
 use netsplit_base::params::counted;
 use netsplit_session::weak_points::{ProposedChange, SurveyKey};
-use netsplit_worker::protocol::set;
+use netsplit_worker::protocol::{pack, set};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use yew::prelude::*;
@@ -22,7 +22,11 @@ pub(in crate::simple) fn button(state: &StateHandle) -> Html {
     let is_open = state.weak_points.fixes().is_some() || !state.view.changes.is_empty();
     let has_harm = state.weak_points.shown().is_some_and(|table| table.has_harm());
     // One button does both, so that it keeps the focus.
-    let name = if is_open { "Discard" } else { "Find fixes" };
+    let name = match state.weak_points.fixes() {
+        Some(Fixes::Searching) => "Cancel",
+        _ if is_open => "Discard",
+        _ => "Find fixes",
+    };
     let toggle = act.reform(move |_: MouseEvent| {
         if is_open { WeakPointAction::Discard } else { WeakPointAction::Fixes(Fixes::Searching) }
     });
@@ -82,6 +86,9 @@ fn Search(props: &SearchProps) -> Html {
         set(&message, "method", &"findChanges".into());
         set(&message, "scenario", &(*design.scenario.json).into());
         set(&message, "seed", &design.seed.into());
+        if let Some(table) = dispatch.latest().weak_points.table(design) {
+            set(&message, "known", &pack(&table.known_results()));
+        }
         let mut count = 0;
         let on_run = Closure::<dyn FnMut()>::new(move || {
             count += 1;
