@@ -90,6 +90,8 @@ fn the_callout_follows_the_run() {
         callout("start", &[("attempts", "2")], "system", 15.0),
         "App 2 is down, but retries succeed"
     );
+    let in_background = callout("graceful-degradation", &[("mail", "later")], "system", 24.0);
+    assert_eq!(in_background, "Mail is down", "its retries have not succeeded");
     assert_eq!(
         callout("retry-jitter", &[], "timeline:retries", 2.0),
         "Retries arrive together, in waves"

@@ -5,6 +5,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::cause::Harm;
+use netsplit_scenario::evaluation::backlog::async_routes;
 
 use crate::figures::cursor::playback_second;
 use crate::figures::drawing::{Label, Style};
@@ -88,7 +89,9 @@ impl RequestIndex {
         let operations = &recording.operations;
         // By request: the highest number of its attempts; 0 if the trace lacks it.
         let mut attempt_counts = vec![u16::from(plan.tracing.share >= 1.0); operations.len()];
-        for attempt in &attempts.all {
+        // No request waits for an async call, so its retries save none.
+        let async_routes = async_routes(plan);
+        for attempt in attempts.all.iter().filter(|it| !async_routes.contains(&it.route)) {
             if let Some(number) = attempt_counts.get_mut(attempt.request as usize) {
                 *number = attempt.number.max(*number);
             }
