@@ -47,7 +47,14 @@ impl EmbedChoices {
             omitted_slos = distinct(omitted.map(|tile| tile.subject.clone()));
             kept.retain(|id| state.screen.numbers.contains(id));
         }
+        // The chart stays on the SLO that fails, when a reader's move mends it.
+        let card = state.screen.scorecard.as_ref();
+        let mut failed = scorecard_tiles(state).filter(|tile| tile.is_failed());
+        let charted = failed.find(|tile| card.is_some_and(|card| card.is_selected(tile)));
+        let charted =
+            charted.map(|tile| tile.subject.clone()).filter(|id| !omitted_slos.contains(id));
         View {
+            tile: view.tile.or(charted),
             controls: self.remaining(sliders, Item::Slider).or(view.controls),
             tiles: tiles.or(view.tiles),
             omitted_slos,

@@ -41,8 +41,8 @@ pub(crate) fn CopyPrompt(props: &PromptProps) -> Html {
         <>
             <p>
                 <button type="button" class="do" {onclick}>{ "Copy a prompt" }</button>
-                { task }{ " and paste the answer on this page. The prompt holds " }
-                <a href={format!("{}docs/one-page/", address::base())} target="_blank">{ "the format on one page" }</a>{ ". " }
+                { task }{ " and paste the answer on this page. The prompt explains " }
+                <a href={format!("{}docs/one-page/", address::base())} target="_blank">{ "the file format" }</a>{ ". " }
                 <b aria-live="polite">{ is_copied.map(|succeeded| if succeeded { "Copied." } else { "Select the text below and press Ctrl+C." }) }</b>
             </p>
             if *is_copied == Some(false) {

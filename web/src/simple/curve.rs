@@ -2,6 +2,7 @@
 
 use netsplit_analysis::distinct::distinct;
 use netsplit_base::params::Kind;
+use netsplit_base::params::capitalize;
 use netsplit_base::summary::Metric;
 use netsplit_scenario::censoring::bound_prefix;
 use netsplit_session::session::curves::{Curve, Point, is_clear_change};
@@ -46,15 +47,20 @@ impl<'a> SliderSamples<'a> {
     /// Unless `names_checks`, all checks count as one, because a lab's reader may not have met them.
     fn failure_boundaries(&self, names_checks: bool) -> Vec<(u32, String)> {
         if !names_checks {
-            return self.boundaries_of("A check fails", &|point| !point.failed.is_empty());
+            return self.boundaries_of(None, &|point| !point.failed.is_empty());
         }
         let failures = distinct(self.points.iter().flat_map(|(.., point)| &point.failed));
-        let of_check =
-            |failure: &String| self.boundaries_of(failure, &|point| point.failed.contains(failure));
+        let of_check = |failure: &String| {
+            self.boundaries_of(Some(failure), &|point| point.failed.contains(failure))
+        };
         failures.into_iter().flat_map(of_check).collect()
     }
 
-    fn boundaries_of(&self, failure: &str, fails: &dyn Fn(&Point) -> bool) -> Vec<(u32, String)> {
+    fn boundaries_of(
+        &self,
+        failure: Option<&str>,
+        fails: &dyn Fn(&Point) -> bool,
+    ) -> Vec<(u32, String)> {
         let fails = |sample: &(u32, &str, &Point)| fails(sample.2);
         let mut boundaries = Vec::new();
         for (index, sample) in self.points.iter().enumerate().filter(|(_, sample)| fails(sample)) {
@@ -68,7 +74,13 @@ impl<'a> SliderSamples<'a> {
                 if neighbour.is_some_and(is_passing_neighbour) {
                     let fails_beyond = !beyond.is_empty() && beyond.iter().all(fails);
                     let extent = if fails_beyond { extent } else { "at" };
-                    boundaries.push((sample.0, format!("{failure} {extent} {}", sample.1)));
+                    let place = format!("{extent} {}", sample.1);
+                    // A named failure may end in its own bound, so the place comes first.
+                    let label = match failure {
+                        Some(failure) => format!("{}: {failure}", capitalize(&place)),
+                        None => format!("A check fails {place}"),
+                    };
+                    boundaries.push((sample.0, label));
                 }
             }
         }
@@ -143,23 +155,20 @@ pub(super) fn first_varying_metric(
     })
 }
 
-/// Names the metric and its range, in the quarter of the plot that has the fewest points.
+/// Names the metric and its range, on the side of the plot where the curve is lower.
 pub(super) fn legend(
     metric: &Metric,
     is_headline: bool,
     range: ValueRange,
     series: &Series,
 ) -> Html {
-    let point_count = |corner: &(bool, bool)| {
-        let quarters = series.iter().map(|(x, y)| (*x < 0.5, range.fraction_from_top(*y) < 0.5));
-        quarters.filter(|quarter| quarter == corner).count()
-    };
-    let corners = [(false, false), (false, true), (true, false), (true, true)];
-    let (is_left, is_above) = corners.into_iter().min_by_key(point_count).unwrap_or_default();
+    let is_left =
+        2 * series.iter().filter(|(x, y)| *x < 0.5 && range.fraction_from_top(*y) < 0.5).count()
+            < series.iter().filter(|(_, y)| range.fraction_from_top(*y) < 0.5).count();
     let [low, high] =
         [range.low, range.high].map(|end| value_range::format_axis_value(metric.unit, end));
     html! {
-        <span class={classes!("c-legend", is_headline.then_some("is-headline"), is_left.then_some("is-left"), is_above.then_some("is-above"))} aria-hidden="true">
+        <span class={classes!("c-legend", is_headline.then_some("is-headline"), is_left.then_some("is-left"))} aria-hidden="true">
             <span>{ &metric.name }{ ", " }</span>{ format!("{low} to {high}") }
         </span>
     }
@@ -207,7 +216,9 @@ pub(super) fn draw(
     ends: Html,
 ) -> Html {
     let varying_index = first_varying_metric([samples, old_samples], metrics);
-    let index = varying_index.unwrap_or(0);
+    let (note, at) = nearest_boundary_label(samples, position, names_checks).unzip();
+    // A note takes the place of the legend, without which a curve is read as that of the first number.
+    let index = varying_index.filter(|_| note.is_none()).unwrap_or(0);
     let plot = metrics.get(index).map(|metric| {
         let current = samples.series(metric);
         let earlier = old_samples.series(metric);
@@ -221,7 +232,6 @@ pub(super) fn draw(
             </>
         }
     });
-    let (note, at) = nearest_boundary_label(samples, position, names_checks).unzip();
     let is_flat = is_immune
         && varying_index.is_none()
         && samples.points.len() > samples.last_position as usize;
@@ -267,7 +277,7 @@ mod tests {
         let mut curve = curve_from_pattern("...xx");
         curve.points.iter_mut().for_each(|(_, point)| point.failed.push("Lost events".to_owned()));
         let samples = SliderSamples::of(Some(&curve), Kind::Count, &scale);
-        assert_eq!(samples.failure_boundaries(true), [(3, "Stale reads from 4".to_owned())]);
+        assert_eq!(samples.failure_boundaries(true), [(3, "From 4: Stale reads".to_owned())]);
     }
 
     #[test]
