@@ -269,16 +269,19 @@ workload:
 
 #[test]
 fn a_read_only_store_is_doubted_only_if_writes_may_have_been_forgotten() {
-    let is_doubted = |operation: &str, target: &str| {
+    let is_doubted = |operation: &str, fault: &str| {
         let text = format!(
             "v: 1\nduration: 9s\nrequests: {{ browse: {{}}, order: {{ {operation} }} }}\nnodes:\n  users: {{ kind: client }}\n  \
              api: {{ kind: service, handlers: {{ browse: [{{ call: menus }}], order: [{{ call: orders }}] }} }}\n  \
              menus: {{ kind: store, replication: {{ mode: leader-follower }} }}\n  orders: {{ kind: store }}\n\
              workload: {{ users: {{ loop: open, to: api, rate: 80/s, mix: {{ requests: [browse, order] }} }} }}\n\
-             faults: [{{ fault: slow, target: {target}, factor: 2, at: 3s }}]\nslos: [availability >= 99%]\n"
+             faults: [{{ {fault}, at: 3s }}]\nslos: [availability >= 99%]\n"
         );
         netsplit_on(&text, &["run", "--no-diagnosis"]).stdout.contains("No request wrote to menus")
     };
-    assert!(is_doubted("", "orders") && is_doubted("operation: write", "menus"));
-    assert!(!is_doubted("operation: write", "orders"));
+    let slow = |target| format!("fault: slow, target: {target}, factor: 2");
+    assert!(is_doubted("", &slow("orders")));
+    assert!(is_doubted("operation: write", "fault: crash, target: 'leader:menus'"));
+    assert!(!is_doubted("operation: write", &slow("orders")));
+    assert!(!is_doubted("operation: write", &slow("menus")), "nothing fails over");
 }

@@ -265,12 +265,14 @@ fn no_writes(facts: &EvaluationContext<'_>, document: &Document) -> Option<Strin
     let types = document.value()["requests"].as_object()?;
     let declares_operation = types.values().any(|it| !it["does"].is_null());
     stores.find_map(|store| {
-        // An author who declares some operations may well mean a read-only store. That matters only to its own faults.
-        let mut hit = injected_faults(facts.plan).flat_map(|it| target_nodes(facts.plan, it));
+        // An author who declares some operations may well mean a read-only store. Then only a fault that can make it fail over is in doubt.
+        let faults =
+            injected_faults(facts.plan).filter(|it| !matches!(it.effect, Some(Effect::Slow(_))));
+        let mut hit = faults.flat_map(|it| target_nodes(facts.plan, it));
         (!declares_operation || hit.any(|node| usize::from(node) == store)).then_some(())?;
         let advice = unset_operations_advice(shape, document, store as u16)?;
         let calls = facts.calls_of(store);
-        let name = &shape.topology.nodes[store].name;
+        let name = &shape.topology.nodes[store].label;
         let is_read_only = !calls.is_empty() && calls.iter().all(|call| !call.kind.mutates());
         is_read_only.then(|| format!("No request wrote to {name}. {advice}"))
     })
@@ -299,7 +301,7 @@ fn unset_operations_advice(shape: &Shape, document: &Document, node: u16) -> Opt
         let mut names: Vec<_> = request_types.iter().filter_map(|name| name.as_str()).collect();
         names.retain(|name| config["requests"][name]["does"].is_null());
         (!names.is_empty()).then(|| format!(
-            "A request type without `operation` is a read ({}). In `requests`, add `operation: write` to each type that writes.", join_names(names)
+            "A request type without `operation` is a read ({}). In `requests`, add `operation: write` to each type that writes, and `operation: read` to the others.", join_names(names)
         ))
     })
 }
