@@ -28,10 +28,9 @@ fn report(flags: &[&str]) -> CliOutput {
 fn the_text_starts_with_the_worst_finding_and_fits_the_screen() {
     let output = report(&[]);
     let text = output.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(
-        text.starts_with("If Redis hangs, Quote requests stall too, although only Track"),
-        "{text}"
-    );
+    // The first Quote requests still find a thread.
+    let opening = "If Redis hangs, 79 % of Quote requests stall too, although only Track";
+    assert!(text.starts_with(opening), "{text}");
     assert!(output.stdout.lines().all(|line| line.chars().count() <= 120), "{}", output.stdout);
     assert_eq!((output.exit_code, text.contains("#s1=")), (0, false));
     assert!(report(&["--verbose"]).stdout.contains("#s1="));
@@ -218,4 +217,63 @@ slos: [availability >= 99%]
     let fix = &result["diagnosis"][0]["fix"];
     assert!(fix["set"].to_string().contains("retry"), "{fix}");
     assert!(!fix["cost"].to_string().contains("crashes"), "all requests failed before too: {fix}");
+}
+
+/// The words of one cell.
+fn words_of(result: &Value, part: &str, failure: &str) -> String {
+    let mut cells = result["cells"].as_array().into_iter().flatten();
+    let cell = cells.find(|cell| cell["part"] == part && cell["failure"] == failure);
+    cell.and_then(|cell| cell["words"].as_str()).expect("the table has the cell").to_owned()
+}
+
+#[test]
+fn a_cell_hides_no_outage_and_overstates_no_stall() {
+    let design = "
+v: 1
+duration: 30s
+requests: { look: { weight: 3 }, buy: { operation: write } }
+nodes:
+  users: { kind: client }
+  api: { kind: service, threads: 2000, handlers: { look: [{ branch: [{ weight: 6, do: [{ call: stock }] }, { weight: 4, do: [] }] }], buy: [{ call: bank }] } }
+  stock: { kind: service, threads: 2000 }
+  bank: { kind: store }
+calls: { users->api: { timeout: 20s }, api->bank: { timeout: 200ms, retry: { attempts: 2 } } }
+workload: { users: { loop: open, to: api, rate: 100/s, mix: { requests: [look, buy] } } }
+";
+    let result = report_of(design, &["--fixes", "0", "--json"]).json();
+    let words = words_of(&result, "stock", "hang");
+    let (share, rest) = words.split_once(' ').unwrap();
+    assert!((55..=65).contains(&share.parse().unwrap()) && rest == "% of Look stall", "{words}");
+    let words = words_of(&result, "bank", "hang");
+    assert!(words.contains("executed twice; Buy fails"), "{words}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_change_states_its_cost_under_the_own_incident() {
+    let design = "
+v: 1
+duration: 30s
+requests: { quote: {}, track: {} }
+nodes:
+  users: { kind: client }
+  api: { kind: service, threads: 16, handlers: { quote: [{ call: prices }], track: [{ call: maps }] } }
+  prices: { kind: service, threads: 100, handlers: { any: [{ work: 20ms }] } }
+  maps: { kind: service, threads: 100, handlers: { any: [{ work: 20ms }] } }
+calls: { users->api: { timeout: 3s } }
+workload: { users: { loop: open, to: api, rate: 100/s, mix: { requests: [quote, track] } } }
+faults: [{ fault: slow, target: maps, factor: 10, at: 10s, duration: 10s }]
+slos: [availability >= 99%]
+";
+    let change = &report_of(design, &["--fixes", "1", "--json"]).json()["changes"][0];
+    let cost = "With the design's own incident, the SLO \"availability >= 99%\" then fails.";
+    assert!(change["cost"].as_str().unwrap().starts_with(cost), "{change}");
+    // The slow calls need 10 of the 16 threads, which the bulkhead denies them.
+    let settings = change["set"].as_array().unwrap().iter();
+    let flags: Vec<_> = settings.flat_map(|it| ["--set", it.as_str().unwrap()]).collect();
+    let exit_code = |flags: &[&str]| {
+        run_with_stdin(&[&["run", "-", "--no-diagnosis"], flags].concat(), design.as_bytes())
+            .exit_code
+    };
+    assert_eq!([exit_code(&[]), exit_code(&flags)], [0, 1]);
 }

@@ -125,7 +125,7 @@ fn write_rows(out: &mut Terminal, table: &Table<'_>, max_areas: usize) {
     let words = |cell: Option<&Cell>| match cell {
         None => String::new(),
         Some(cell) if cell.state == State::NoHarm => "no harm".to_owned(),
-        Some(cell) => format!("{}{}", if cell.is_alarming() { "! " } else { "" }, cell.words),
+        Some(cell) => format!("{}{}", if cell.is_alarming() { "! " } else { "" }, cell.short_words),
     };
     let mut grid = crate::table::Table::new(0..0);
     grid.add_row(&[&[""][..], &FailureMode::COLUMNS.map(FailureMode::heading)].concat());

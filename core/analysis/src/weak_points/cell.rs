@@ -91,6 +91,8 @@ pub struct CellHarm {
     pub sent: f64,
     /// The requests that fail, fall back or stall, also during the recovery, as a fraction of those.
     pub share: f64,
+    /// For a stall, the fraction that fails or stalls among the requests that are sent early enough to do so.
+    pub(super) stall_ratio: Option<f64>,
 }
 
 /// What one incident does to a design.
@@ -116,10 +118,12 @@ pub struct Cell {
     pub(super) guarantees: Vec<String>,
     /// The fraction of the requests during the incident that fail or stall.
     pub share: f64,
-    /// The indices of the clients whose requests suffer.
+    /// The indices of the clients whose requests suffer, the worst off first.
     pub clients: Vec<u16>,
     /// The harm in a few words, such as `Book fails for 2.5 s`; empty if there is none.
     pub words: String,
+    /// The same in about half as many characters, which may leave out a lesser harm.
+    pub short_words: String,
     /// The incident and its harm, such as "If Redis hangs, Track requests stall."
     pub statement: Sentence,
     /// The Impact that `run` prints.
@@ -150,6 +154,7 @@ impl Cell {
             share: 0.0,
             clients: Vec::new(),
             words: reason.words().to_owned(),
+            short_words: reason.words().to_owned(),
             statement: words::not_tested(incident, reason),
             impact: Sentence::default(),
             subjects: Vec::new(),

@@ -13,6 +13,7 @@ use super::cell::{Cell, State};
 use super::comparison::Regression;
 use super::incident::{CellKey, Part};
 use super::load::{LoadLimit, LoadTest, times};
+use super::own_incident::own_incident_cost;
 use super::retest::{in_brief_hangs, regression_cost, same_incident};
 use super::survey::Survey;
 use super::table::Table;
@@ -184,7 +185,9 @@ impl Search<'_> {
     fn screen(&self, base: Base<'_>, proposal: &Proposal) -> Option<Revision> {
         let mut design = base.survey.design().clone();
         editing::change(&mut design, &proposal.set).ok()?;
-        let survey = Survey::new(&design, base.survey.seed).ok()?.with_calm_runs_for(base.cells);
+        let mut survey =
+            Survey::new(&design, base.survey.seed).ok()?.with_calm_runs_for(base.cells);
+        survey.as_written = base.survey.as_written_with(&proposal.set);
         let nodes = changed_nodes(base.survey, proposal);
         let mut reached: Vec<_> = (0..base.cells.len())
             .filter(|index| base.survey.can_reach(&nodes, &base.cells[*index]))
@@ -246,6 +249,7 @@ impl Search<'_> {
         }
         (gain(base, new.as_base()) >= MIN_GAIN).then_some(())?;
         sort::by_key(&mut regressions, |it| (it.is_trade, std::cmp::Reverse(it.state)));
+        costs.splice(..0, own_incident_cost(base.survey, &new.survey, self.executor));
         costs.truncate(MAX_COSTS - usize::from(!regressions.is_empty()));
         costs.extend(regression_cost(&regressions));
         let cost = (!costs.is_empty()).then(|| costs.into_iter().collect());
@@ -335,14 +339,17 @@ fn describe_gain(old: Base<'_>, new: Base<'_>) -> Sentence {
     let load = new.load.holds.filter(|_| new.load.holds > old.load.holds && old.load.is_weak());
     let load =
         load.map(|holds| sentence!["the SLOs then pass up to", times(holds), "the load"].stop());
-    let gains = old.cells.iter().zip(new.cells).map(|(old, new)| (weight(old) - weight(new), new));
+    let gains =
+        old.cells.iter().zip(new.cells).map(|(old, new)| (weight(old) - weight(new), [old, new]));
     let mut gains: Vec<_> = gains.filter(|(gain, _)| *gain >= MIN_GAIN).collect();
     sort::by(&mut gains, |left, right| right.0.total_cmp(&left.0));
-    let best = gains.split_first().filter(|_| load.is_none()).map(|((_, cell), others)| {
+    let best = gains.split_first().filter(|_| load.is_none()).map(|((_, [old, new]), others)| {
         let verb = if others.len() == 1 { "improves" } else { "improve" };
         let others = (!others.is_empty())
             .then(|| sentence![Quantity::count(others.len() as u64, "more failure"), verb]);
-        sentence!["with that,", cell.statement, others]
+        let before = format!("(before: {})", old.short_words);
+        let statement = sentence![new.statement.clone().without_stop(), before].stop();
+        sentence!["with that,", statement, others]
     });
     sentence![load, fewer.or(best)].stop()
 }

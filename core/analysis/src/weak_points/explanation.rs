@@ -4,12 +4,14 @@ use std::sync::Arc;
 
 use netsplit_engine::recording::Level;
 use netsplit_scenario::cause::Family;
+use netsplit_scenario::evaluation::harm_list::Victim;
 use netsplit_scenario::runner;
+use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
-use super::cell::Cell;
-use super::survey::Survey;
+use super::cell::{Cell, state_of_count};
+use super::survey::{Survey, counted_harms};
 use crate::diagnosis::Profile;
 use crate::diagnosis::answer::MAX_EVENTS_TO_TRACE;
 
@@ -28,8 +30,23 @@ pub struct Explanation {
 }
 
 impl Survey {
+    /// The cause of a cell whose worst harm is the loss of async calls. It needs no trace, since that is all that a failed one can do.
+    fn explain_lost_calls(&self, cell: &Cell) -> Option<Explanation> {
+        let worst = *counted_harms(&cell.harms).first()?;
+        let Victim::AsyncCalls(from, to) = &worst.victim else { return None };
+        (state_of_count(worst) == cell.state).then_some(())?;
+        let (caller, callee) = (self.plan.shape.node(from)?, self.plan.shape.node(to)?);
+        let [from, to] = [caller, callee].map(|node| self.names().node(usize::from(node)));
+        let text =
+            sentence![from, "does not wait for its calls to", to, ", so no user sees them fail"];
+        Some(Explanation { text: text.stop(), path: vec![callee, caller], node: caller })
+    }
+
     /// Traces the cause of a cell's main harm, which takes about three runs; `None` if there is no harm, or its cause is unknown.
     pub fn explain(&self, cell: &Cell) -> Option<Explanation> {
+        if let Some(explanation) = self.explain_lost_calls(cell) {
+            return Some(explanation);
+        }
         cell.subjects.first()?;
         let plan = Arc::new(runner::plan(&cell.incident.scenario(self.design())).ok()?);
         let (run, _) = self.evaluate(&plan, runner::record(&plan, cell.seed, Level::Full).into());

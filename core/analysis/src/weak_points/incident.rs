@@ -182,6 +182,11 @@ pub fn without_incidents(document: &Document) -> Result<Document, Issues> {
     Ok(design)
 }
 
+/// True if `design` has incidents that its `calm` form lacks.
+pub fn has_incidents(design: &Document, calm: &Document) -> bool {
+    ["faults", "workload"].iter().any(|key| calm.value()[key] != design.value()[key])
+}
+
 /// The incident of a cell, without running the design. The outage of a node with one instance is its crash.
 pub(crate) fn incident_of(design: &Document, key: &CellKey) -> Option<Incident> {
     let Incidents { usual, total_outages } = Incidents::of_design(design);

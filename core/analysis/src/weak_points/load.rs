@@ -217,15 +217,19 @@ fn describe(limit: &LoadLimit, failed: Option<&Loaded>, default_slos: &[String])
         Some(holds) => sentence!["it holds up to", times(holds)],
         None => "the SLOs pass at no load that was tried".into(),
     };
+    let named = |slo: &str| format!("the SLO \"{slo}\"");
     let failure = failed.map(|loaded| {
         let run = &loaded.sample.runs[0];
         let mut slos = run.objectives.iter().filter(|slo| loaded.broken.contains(&slo.want));
         let symptom = match slos.clone().find(|slo| slo.holds == CheckOutcome::No) {
-            Some(slo) => sentence![slo.want.clone(), "fails"],
+            Some(slo) => sentence![named(&slo.want), "fails"],
+            None if slos.clone().all(|slo| slo.holds == CheckOutcome::Yes) => {
+                sentence![named(&loaded.broken[0]), "does not pass on every seed"]
+            }
             None if slos.any(|slo| run.has_warning(&slo.want, CaveatCode::GrowingBacklog)) => {
                 "a backlog keeps growing".into()
             }
-            None => sentence![loaded.broken[0].clone(), "is inconclusive"],
+            None => sentence![named(&loaded.broken[0]), "is inconclusive"],
         };
         let fills = limit.fills.as_ref().map(|noun| sentence!["the bottleneck is", noun, ", and"]);
         sentence!["at", times(loaded.factor), ",", fills, symptom].stop()

@@ -15,6 +15,7 @@
 //! | `table` | lays out finished cells, without a run |
 //! | `comparison` | finds what is worse in a cell than before |
 //! | `retest` | runs the same incidents on a changed design |
+//! | `own_incident` | finds what a change costs under the author's own incidents |
 //! | `remedies`, `changes` | get proposals from the fix search, and choose those that clear most of the table |
 //!
 //! A [`Survey`] is shared between threads, or built once in each worker. Its cells and its load are independent calls, and keep no recording.
@@ -25,6 +26,7 @@ mod comparison;
 mod explanation;
 mod incident;
 mod load;
+mod own_incident;
 mod remedies;
 mod retest;
 mod suffering;
@@ -40,7 +42,7 @@ pub use changes::{Change, DEFAULT_CHANGES, changes};
 pub use comparison::{CellRecord, HarmRecord, Regression};
 pub use explanation::Explanation;
 pub(crate) use incident::incident_of;
-pub use incident::{CellKey, FailureMode, Incident, Part, without_incidents};
+pub use incident::{CellKey, FailureMode, Incident, Part, has_incidents, without_incidents};
 pub use load::LoadLimit;
 pub(crate) use retest::{cost_in_rows, worsens_cell};
 pub use survey::Survey;

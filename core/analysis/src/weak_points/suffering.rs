@@ -17,6 +17,9 @@ const STALL_FACTOR: f64 = 5.0;
 /// A harm is brief if it ends within this fraction of its incident, as after a failover.
 const BRIEF_RATIO: f64 = 0.75;
 
+/// A harm is minor if it hits at most this fraction of the requests of another.
+pub(super) const MINOR_RATIO: f64 = 0.33;
+
 /// What happens to the work of a victim, from worst to mildest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Fate {
@@ -31,6 +34,10 @@ pub(super) enum Fate {
 pub(super) struct Suffering<'a> {
     pub(super) harm: &'a MeasuredHarm,
     pub(super) fate: Fate,
+    /// True if many of its requests fail, and many others stall.
+    pub(super) is_mixed: bool,
+    /// The fraction of its work that meets this fate, while the harm lasts.
+    pub(super) extent: f64,
     pub(super) spreads: bool,
     /// The victim's requests or events during the incident.
     pub(super) sent: f64,
@@ -78,8 +85,21 @@ impl CellHarm {
             Some(Fate::Slows) | None => 0.0,
         };
         let sent = sent_until(flow, timing, timing.period().1).count().max(1) as f64;
-        Self { harm, spreads, sent, share: hit / sent }
+        let stall_ratio =
+            (fate(&harm) == Some(Fate::Stalls)).then(|| stall_ratio(&harm, flow, list, timing));
+        Self { harm, spreads, sent, share: hit / sent, stall_ratio }
     }
+}
+
+/// See [`CellHarm::stall_ratio`]. The last requests before a repair do not wait long enough to stall, so they do not count.
+fn stall_ratio(harm: &MeasuredHarm, flow: &Flow, list: &HarmList, timing: Timing) -> f64 {
+    let limit = stall_limit(harm.values.unwrap_or_default()[1]);
+    let (from, until) = (harm.from.max(timing.start.as_secs()), harm.until.min(timing.period().1));
+    let period =
+        Instant::from_secs(from)..Instant::from_secs((until - limit).max(from.midpoint(until)));
+    let sent = flow.work.iter().filter(|work| period.contains(&work.from));
+    let is_hit = |work: &&Work| work.has_failed || work.latency(list.end).as_secs() >= limit;
+    sent.clone().filter(is_hit).count() as f64 / sent.count().max(1) as f64
 }
 
 impl<'a> Suffering<'a> {
@@ -93,7 +113,15 @@ impl<'a> Suffering<'a> {
             sort::by(&mut fates, |left, right| {
                 right.hit.total_cmp(&left.hit).then(left.fate.cmp(&right.fate))
             });
-            all.extend(fates.first().map(|main| Self { hit, ..*main }));
+            let is_mixed = fates.get(1).is_some_and(|it| it.hit > MINOR_RATIO * fates[0].hit);
+            // The extent of a stall includes the failures.
+            let stall = fates.iter().find(|it| is_mixed && it.fate == Fate::Stalls);
+            all.extend(fates.first().map(|main| Self {
+                is_mixed,
+                hit,
+                extent: stall.unwrap_or(main).extent,
+                ..*main
+            }));
         }
         sort::by(&mut all, |left, right| {
             left.fate.cmp(&right.fate).then(right.hit.total_cmp(&left.hit))
@@ -107,6 +135,12 @@ impl<'a> Suffering<'a> {
         Some(Self {
             harm: &entry.harm,
             fate,
+            is_mixed: false,
+            extent: match fate {
+                Fate::Fails | Fate::FallsBack => entry.harm.values?[0],
+                Fate::Stalls => entry.stall_ratio?,
+                Fate::Slows => 1.0,
+            },
             spreads: entry.spreads,
             sent: entry.sent,
             hit: if fate <= Fate::Stalls { entry.share * entry.sent } else { 0.0 },

@@ -1,5 +1,6 @@
 //! Runs the incidents of one design, each against the same run without it.
 
+use std::cmp::Reverse;
 use std::sync::{Arc, OnceLock};
 
 use netsplit_base::caveat::{Caveat, CaveatCode};
@@ -18,19 +19,22 @@ use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::{evaluation, sentence::Names};
 
-use super::cell::{BrokenCheck, Cell, CellHarm, Evidence, State, state_of_count};
+use super::cell::{
+    BrokenCheck, Cell, CellHarm, Evidence, State, state_of_count, state_of_suffering,
+};
 use super::incident::{
-    CellKey, FailureMode, Incident, Incidents, with_duration, without_incidents,
+    CellKey, FailureMode, Incident, Incidents, has_incidents, with_duration, without_incidents,
 };
 use super::suffering::{Suffering, share_of_requests};
 use super::timing::Timing;
 use super::untested::Untested;
 use super::usage::Usage;
-use super::words::Wording;
+use super::words::{CELL_WIDTH, NARROW_CELL_WIDTH, Wording};
 use crate::diagnosis::review::{Impact, MeasuredHarm, Rerun};
 use crate::distinct::distinct;
 use crate::experiment::diagnosis::diagnosed_run;
 use crate::experiment::other_seeds::further_seeds;
+use crate::guidance::simulator::without_lesson;
 
 /// A harm that ends within this many seconds of the end of the run may not be over.
 const END_MARGIN: f64 = 1.0;
@@ -38,6 +42,8 @@ const END_MARGIN: f64 = 1.0;
 /// A design without its own incidents, its calm run, and the incidents to try on it.
 pub struct Survey {
     design: Document,
+    /// The design with its own incidents, if it has any.
+    pub(super) as_written: Option<Document>,
     pub(super) plan: Arc<Plan>,
     pub(super) seed: u32,
     incidents: Incidents,
@@ -72,6 +78,7 @@ impl Survey {
             calm: Rerun { summary, harms },
             baselines: durations.into_iter().map(|it| (it, OnceLock::new())).collect(),
             fault_free: FaultFreeRuns::default(),
+            as_written: Some(without_lesson(document)).filter(|it| has_incidents(it, &design)),
             design,
             plan,
             seed,
@@ -211,7 +218,9 @@ impl Survey {
         if let Some(reason) = doubt.flatten() {
             return Cell { harms: harms.clone(), ..Cell::not_tested(incident, seed, reason) };
         }
-        let victims = evidence.sufferings.iter().map(|it| &it.harm.victim);
+        let mut worst_first = evidence.sufferings.clone();
+        sort::by_key(&mut worst_first, |it| Reverse((state_of_suffering(it), it.hit as u64)));
+        let victims = worst_first.iter().map(|it| &it.harm.victim);
         let victims = victims.filter(|victim| matches!(victim, Victim::Requests(_)));
         let wording = Wording { evidence: &evidence, survey: self };
         Cell {
@@ -225,7 +234,8 @@ impl Survey {
             guarantees: evidence.guarantees(),
             share: evidence.share,
             clients: distinct(victims.flat_map(|victim| self.usage.clients(victim, &self.plan))),
-            words: wording.few_words(),
+            words: wording.few_words(CELL_WIDTH),
+            short_words: wording.few_words(NARROW_CELL_WIDTH),
             statement: wording.statement(),
             impact: impact.text,
             subjects: evidence.subjects(),
@@ -300,7 +310,7 @@ fn persists(harm: &MeasuredHarm, timing: Timing) -> bool {
 }
 
 /// The harms that the incident adds and that are only counted, the worst first.
-fn counted_harms(harms: &[CellHarm]) -> Vec<&MeasuredHarm> {
+pub(super) fn counted_harms(harms: &[CellHarm]) -> Vec<&MeasuredHarm> {
     let harms = harms.iter().map(|it| &it.harm);
     let all: Vec<_> = harms.filter(|harm| harm.values.is_none() && !harm.is_unrelated).collect();
     let total = |metric: Option<&str>| {
@@ -314,6 +324,6 @@ fn counted_harms(harms: &[CellHarm]) -> Vec<&MeasuredHarm> {
         results.any(|it| it.restated_metric == metric && total(Some(it.id)) >= total(metric))
     };
     let mut counted: Vec<_> = all.iter().copied().filter(|harm| !is_restated(harm)).collect();
-    sort::by_key(&mut counted, |harm| std::cmp::Reverse((state_of_count(harm), harm.count)));
+    sort::by_key(&mut counted, |harm| Reverse((state_of_count(harm), harm.count)));
     counted
 }

@@ -9,13 +9,17 @@ use netsplit_scenario::sentence::{IS, Piece, Quantity, Sentence, verb};
 
 use super::cell::{Evidence, State, state_of_count, state_of_suffering};
 use super::incident::{FailureMode, Incident, Part, SLOWDOWN_FACTOR};
-use super::suffering::{Fate, Suffering};
+use super::suffering::{Fate, MINOR_RATIO, Suffering};
 use super::survey::Survey;
 use super::untested::Untested;
 use crate::diagnosis::review::MeasuredHarm;
+use crate::distinct::distinct;
 
-/// The most characters of a cell, so that three fit beside a label in 120 columns.
-const MAX_CELL_WIDTH: usize = 28;
+/// The most characters of a cell in a table that wraps its text.
+pub(super) const CELL_WIDTH: usize = 56;
+
+/// The most characters of a cell on one line, so that three fit beside a label in 120 columns.
+pub(super) const NARROW_CELL_WIDTH: usize = 28;
 
 /// The most request types or topics that a sentence names in one clause.
 const MAX_NAMED: usize = 4;
@@ -26,8 +30,11 @@ const MAX_CLAUSES: usize = 3;
 /// From this ratio on, a harm hits all of its victim's requests.
 const NEARLY_ALL: f64 = 0.9;
 
-/// A clause is minor if it is about less than this fraction of the requests of another.
-const MINOR_RATIO: f64 = 0.33;
+/// From this ratio on, a cell without room for the number may leave it out.
+const MOST: f64 = 0.75;
+
+/// One clause serves victims whose ratios differ by at most this much.
+const SIMILAR_EXTENT: f64 = 0.15;
 
 /// Up to this many failed requests are counted, since their ratio would be chance.
 const FEW_REQUESTS: f64 = 9.0;
@@ -52,26 +59,117 @@ pub(super) struct Wording<'a> {
 /// Victims with one fate.
 type Group<'a> = Vec<&'a Suffering<'a>>;
 
+/// One harm of a cell.
+struct Clause {
+    state: State,
+    subject: Subject,
+    /// True if some of its victims never use the part.
+    spreads: bool,
+    text: Sentence,
+}
+
+/// What a clause is about.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Subject {
+    /// A count, or a guarantee.
+    Data,
+    /// Requests that fail or stall.
+    Outage,
+    /// A few such requests, or work that is only slower.
+    Detail,
+}
+
+/// The clauses that a cell must not omit: the worst, those on an outage, and one on a spreading harm.
+fn essential(clauses: &[Clause]) -> Vec<&Clause> {
+    let spreading = clauses.iter().position(|clause| clause.spreads);
+    let kept = clauses.iter().enumerate().filter(|(index, clause)| {
+        *index == 0 || clause.subject == Subject::Outage || Some(*index) == spreading
+    });
+    kept.map(|(_, clause)| clause).collect()
+}
+
 impl Wording<'_> {
-    /// The longest form of the harm that fits into a cell.
-    pub(super) fn few_words(&self) -> String {
-        let [named, counted] = [Style::Names, Style::Count].map(|style| {
-            let clauses = self.clauses(style, &|_| true);
-            clauses.iter().map(Sentence::clause).collect::<Vec<_>>()
-        });
-        let first =
-            |clauses: &[String], count: usize| clauses[..count.min(clauses.len())].join("; ");
-        let forms = [first(&named, 3), first(&named, 2), first(&named, 1), first(&counted, 1)];
-        let mut fitting = forms.iter().filter(|words| words.chars().count() <= MAX_CELL_WIDTH);
-        fitting.next().unwrap_or(&forms[3]).clone()
+    /// The most exact form of the harm that has at most `width` characters, or else the shortest.
+    pub(super) fn few_words(&self, width: usize) -> String {
+        let [named, counted] =
+            [Style::Names, Style::Count].map(|style| self.clauses(style, &|_| true));
+        let texts = |clauses: &[&Clause]| clauses.iter().map(|it| it.text.clause()).collect();
+        let summary = |clauses: &[Clause]| {
+            let texts = essential(clauses).into_iter().map(|clause| {
+                if clause.state == State::Slower || clause.subject == Subject::Data {
+                    clause.text.clause()
+                } else {
+                    self.outage_clause().clause()
+                }
+            });
+            distinct(texts)
+        };
+        let first = |texts: Vec<String>| texts.into_iter().take(1).collect();
+        let worst = named.first().filter(|clause| clause.subject == Subject::Outage);
+        let rounded = |select: &dyn Fn(&Suffering<'_>) -> bool| {
+            worst.and_then(|_| self.rounded_clause(select)).iter().map(Sentence::clause).collect()
+        };
+        let bystanders = worst.filter(|clause| clause.state == State::Spreads);
+        let forms: [Vec<String>; 7] = [
+            texts(&essential(&named)),
+            rounded(&|_| true),
+            texts(bystanders.as_slice()),
+            rounded(&|it| it.spreads),
+            summary(&named),
+            first(summary(&named)),
+            first(summary(&counted)),
+        ];
+        let forms = forms.map(|clauses| clauses.join("; "));
+        let mut fitting = forms.iter().filter(|words| (1..=width).contains(&words.chars().count()));
+        fitting.next().or(forms.last()).cloned().unwrap_or_default()
+    }
+
+    /// Names the selected victims that fail or stall with their main fate, if that meets most of each throughout.
+    fn rounded_clause(&self, select: &dyn Fn(&Suffering<'_>) -> bool) -> Option<Sentence> {
+        let sufferings = self.evidence.sufferings.iter();
+        let mut group: Group<'_> = sufferings.filter(|it| it.is_severe() && select(it)).collect();
+        netsplit_base::sort::by(&mut group, |left, right| right.hit.total_cmp(&left.hit));
+        let fate = group.first()?.fate;
+        let is_typical = |it: &&Suffering<'_>| {
+            (it.fate == fate || it.is_mixed) && it.extent >= MOST && it.brief_length.is_none()
+        };
+        if group.len() > MAX_NAMED || self.is_everyone(&group) || !group.iter().all(is_typical) {
+            return None;
+        }
+        let (victims, is_plural) = self.victims(&group, Style::Names);
+        let verb = if fate == Fate::Fails { "fail" } else { "stall" };
+        Some(sentence![victims, format!("{verb}{}", if is_plural { "" } else { "s" })])
+    }
+
+    /// One clause for all requests that fail or stall.
+    fn outage_clause(&self) -> Sentence {
+        let severe: Group<'_> =
+            self.evidence.sufferings.iter().filter(|it| it.is_severe()).collect();
+        let hits = |fate| severe.iter().filter(|it| it.fate == fate).map(|it| it.hit).sum::<f64>();
+        let (failed, stalled) = (hits(Fate::Fails), hits(Fate::Stalls));
+        let is_mixed = failed.min(stalled) >= MINOR_RATIO * failed.max(stalled)
+            || severe.iter().any(|it| it.is_mixed && it.hit >= MINOR_RATIO * (failed + stalled));
+        let verb = match (is_mixed, failed >= stalled) {
+            (true, _) => "fail or stall",
+            (false, true) => "fail",
+            (false, false) => "stall",
+        };
+        let is_whole = |it: &&Suffering<'_>| it.extent >= NEARLY_ALL && it.brief_length.is_none();
+        if self.is_everyone(&severe) && severe.iter().all(is_whole) {
+            return sentence!["all requests", verb];
+        }
+        sentence![Quantity::percent(self.evidence.share), "of requests", verb]
     }
 
     pub(super) fn statement(&self) -> Sentence {
         let evidence = self.evidence;
         let spreads = evidence.state() == State::Spreads;
-        let mut clauses =
-            self.clauses(Style::Prose, &|it| !spreads || it.spreads && it.is_severe());
-        clauses.truncate(if spreads { 2 } else { MAX_CLAUSES });
+        let clauses = self.clauses(Style::Prose, &|it| !spreads || it.spreads && it.is_severe());
+        let clauses: Vec<_> = if spreads {
+            essential(&clauses).into_iter().take(2).map(|it| it.text.clone()).collect()
+        } else {
+            clauses.into_iter().take(MAX_CLAUSES).map(|clause| clause.text).collect()
+        };
         let harm = match &clauses[..] {
             [] => "no request fails, and none is clearly slower".into(),
             clauses => Sentence::list(clauses, ", and"),
@@ -105,7 +203,7 @@ impl Wording<'_> {
     }
 
     /// The clauses for the counted harms and for the selected victims, the worst first.
-    fn clauses(&self, style: Style, select: &dyn Fn(&Suffering<'_>) -> bool) -> Vec<Sentence> {
+    fn clauses(&self, style: Style, select: &dyn Fn(&Suffering<'_>) -> bool) -> Vec<Clause> {
         let evidence = self.evidence;
         let mut clauses = Vec::new();
         let mut counted: Vec<(&MeasuredHarm, u64)> = Vec::new();
@@ -117,29 +215,34 @@ impl Wording<'_> {
         }
         let mut groups = groups(evidence.sufferings.iter().filter(|it| select(it)));
         let hit = |group: &Group<'_>| group.iter().map(|it| it.hit).sum::<f64>();
-        // A cell may have room for one clause, so few failures must not hide many stalls.
         let most = groups.iter().map(hit).fold(0.0, f64::max);
-        netsplit_base::sort::by_key(&mut groups, |group| hit(group) < MINOR_RATIO * most);
+        netsplit_base::sort::by_key(&mut groups, |group| hit(group) <= MINOR_RATIO * most);
         for group in groups {
             let state = group.iter().map(|it| state_of_suffering(it)).max();
-            clauses.push((state.unwrap_or(State::Slower), self.group_clause(&group, style)));
+            let is_outage = group[0].is_severe() && !is_few(&group);
+            clauses.push(Clause {
+                state: state.unwrap_or(State::Slower),
+                subject: if is_outage { Subject::Outage } else { Subject::Detail },
+                spreads: group.iter().any(|it| it.spreads),
+                text: self.group_clause(&group, style),
+            });
         }
+        let on_data = |state, text| Clause { state, subject: Subject::Data, spreads: false, text };
         clauses.extend(counted.iter().map(|(harm, total)| {
-            (state_of_count(harm), count_clause(harm, *total, style == Style::Prose))
+            on_data(state_of_count(harm), count_clause(harm, *total, style == Style::Prose))
         }));
-        let worst = clauses.iter().map(|(state, _)| *state).max();
+        let worst = clauses.iter().map(|clause| clause.state).max();
         let check = evidence.broken.iter().max_by_key(|check| check.state());
         if let Some(check) = check.filter(|check| Some(check.state()) > worst) {
-            let name =
-                if style == Style::Count { "a check".to_owned() } else { check.name.clone() };
-            let noun = (style == Style::Prose).then_some("the check");
-            clauses.push((check.state(), sentence![noun, name, "fails"]));
+            let name = format!("the check \"{}\"", check.name);
+            let subject = if style == Style::Count { "a check".to_owned() } else { name };
+            clauses.push(on_data(check.state(), sentence![subject, "fails"]));
         }
         if style == Style::Prose && evidence.state() == State::Spreads {
-            clauses.retain(|(state, _)| *state == State::Spreads);
+            clauses.retain(|clause| clause.state == State::Spreads);
         }
-        netsplit_base::sort::by_key(&mut clauses, |(state, _)| std::cmp::Reverse(*state));
-        clauses.into_iter().map(|(_, clause)| clause).collect()
+        netsplit_base::sort::by_key(&mut clauses, |clause| std::cmp::Reverse(clause.state));
+        clauses
     }
 
     fn group_clause(&self, group: &Group<'_>, style: Style) -> Sentence {
@@ -147,20 +250,21 @@ impl Wording<'_> {
         let form = |singular, plural| if is_plural { plural } else { singular };
         let sum =
             |value: &dyn Fn(&Suffering<'_>) -> f64| group.iter().map(|it| value(it)).sum::<f64>();
-        let ratio = sum(&|it| extent(it) * it.sent) / sum(&|it| it.sent).max(1.0);
+        let ratio = sum(&|it| it.extent * it.sent) / sum(&|it| it.sent).max(1.0);
         let lengths = group.iter().map(|it| it.brief_length);
         let seconds = lengths.reduce(|left, right| Some(left?.max(right?))).flatten();
         let time = seconds.map(|seconds| sentence!["for", duration(seconds)]);
         let latency = duration(group.iter().map(|it| it.value()).fold(0.0, f64::max));
         let is_topic = matches!(group[0].harm.victim, Victim::Topic(_));
         let (singular, plural) = match group[0].fate {
-            Fate::Fails if sum(&|it| it.hit) < FEW_REQUESTS + 0.5 && ratio < NEARLY_ALL => {
+            Fate::Fails if is_few(group) => {
                 let count = sum(&|it| it.hit).round().max(1.0) as u64;
                 return sentence![
                     Quantity::count(count, "request"),
                     if count == 1 { "fails" } else { "fail" }
                 ];
             }
+            _ if group.iter().any(|it| it.is_mixed) => ("fails or stalls", "fail or stall"),
             Fate::Fails => ("fails", "fail"),
             Fate::Stalls => ("stalls", "stall"),
             Fate::FallsBack if style == Style::Prose => ("gets a fallback", "get a fallback"),
@@ -234,25 +338,24 @@ impl Wording<'_> {
     }
 }
 
-/// The fraction of a victim's work that meets its fate, while the harm lasts.
-fn extent(suffering: &Suffering<'_>) -> f64 {
-    match (suffering.fate, suffering.brief_length) {
-        (Fate::Slows, _) | (Fate::Stalls, Some(_)) => 1.0,
-        // The last requests before the repair do not wait long enough to count.
-        (Fate::Stalls, None) if 2.0 * suffering.hit >= suffering.sent => 1.0,
-        (Fate::Stalls, None) => suffering.hit / suffering.sent.max(1.0),
-        (Fate::Fails | Fate::FallsBack, _) => suffering.value(),
-    }
+/// True if so few requests fail or stall that their ratio would be chance.
+fn is_few(group: &Group<'_>) -> bool {
+    group.iter().all(|it| it.is_severe() && it.extent < NEARLY_ALL)
+        && group.iter().map(|it| it.hit).sum::<f64>() < FEW_REQUESTS + 0.5
 }
 
-/// Joins the victims whose clauses would differ only in their names.
+/// Joins the victims whose clauses would differ in little but their names.
 fn groups<'a>(sufferings: impl Iterator<Item = &'a Suffering<'a>>) -> Vec<Group<'a>> {
-    let key = |it: &Suffering<'_>| {
-        (it.fate, matches!(it.harm.victim, Victim::Topic(_)), extent(it) >= NEARLY_ALL)
+    let is_topic = |it: &Suffering<'_>| matches!(it.harm.victim, Victim::Topic(_));
+    let are_alike = |left: &Suffering<'_>, right: &Suffering<'_>| {
+        let may_mix = (left.is_mixed || right.is_mixed) && left.is_severe() && right.is_severe();
+        (left.fate == right.fate || may_mix)
+            && is_topic(left) == is_topic(right)
+            && (left.extent - right.extent).abs() <= SIMILAR_EXTENT
     };
     let mut groups: Vec<Group<'a>> = Vec::new();
     for suffering in sufferings {
-        match groups.iter_mut().find(|group| key(group[0]) == key(suffering)) {
+        match groups.iter_mut().find(|group| are_alike(group[0], suffering)) {
             Some(group) => group.push(suffering),
             None => groups.push(vec![suffering]),
         }

@@ -94,6 +94,8 @@ pub struct MapCell {
     pub percentage: u8,
     /// The victims and their harm, such as `Quote fails`.
     pub harm: String,
+    /// Its short form, for a card.
+    pub short_harm: String,
     /// True while the result is that of an earlier design.
     pub is_outdated: bool,
     /// True for the cell that the statement is about.
@@ -161,10 +163,10 @@ impl Drawing {
         self.keep_path(&with_path);
         let Some(selected) = map.cells().find(|cell| cell.is_selected) else { return };
         let style = if selected.state > CellState::Slower { Style::Bad } else { Style::Waiting };
-        // The words name all victims, so one client has them.
-        let mut victims = self.cards.iter_mut().filter(|card| card.kind == "client");
-        if let Some(card) = victims.find(|card| map.highlight.victims.contains(&card.node)) {
-            card.notes.push(style.label(&selected.harm));
+        // The words cover all victims, so only the client that is worst off has them.
+        let mut clients = self.cards.iter_mut().filter(|card| card.kind == "client");
+        if let Some(card) = clients.find(|card| map.highlight.victims.first() == Some(&card.node)) {
+            card.notes.push(style.label(&selected.short_harm));
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_analysis::weak_points::{
-    Cell, Explanation, Incident, LoadLimit, Survey, without_incidents,
+    Cell, Explanation, Incident, LoadLimit, Survey, has_incidents, without_incidents,
 };
 use netsplit_base::params::Issues;
 use netsplit_base::topology::Topology;
@@ -165,6 +165,5 @@ pub(crate) fn incident_scenario(
 ) -> Result<Document, Issues> {
     let design = with_changes(design, changes)?;
     let calm = without_incidents(&design)?;
-    let is_calm = ["faults", "workload"].iter().all(|key| calm.value()[key] == design.value()[key]);
-    Ok(incident.scenario(if is_calm { &design } else { &calm }))
+    Ok(incident.scenario(if has_incidents(&design, &calm) { &calm } else { &design }))
 }

@@ -53,7 +53,7 @@ fn progress(state: &StateHandle) -> Html {
         } else if table.has_started() && done == total || table.problem().is_some() {
             <p>{ format!("{} a failure to watch it.", click_verb()) }</p>
         } else {
-            <p><progress aria-label="Failures tested" max={total.max(1).to_string()} value={done.to_string()} />{ format!("{done} of {total}") }</p>
+            <p><progress aria-label="Failures tested" max={total.max(1).to_string()} value={done.to_string()} />{ format!("{done} of {total} failures tested") }</p>
         }
     }
 }
@@ -63,7 +63,7 @@ pub(super) fn open_button(state: &StateHandle) -> Html {
     let open = |_| Action::WeakPoints(WeakPointAction::Open(WeakPointFigure::Map));
     html! {
         if state.screen.scorecard.is_some() && !state.view.is_embed && !state.is_watching_cell() {
-            <button type="button" class="quiet" onclick={state.dispatcher().callback(open)}>{ "What breaks it?" }</button>
+            <button type="button" class="quiet c-review" onclick={state.dispatcher().callback(open)}>{ "What breaks it?" }</button>
         }
     }
 }

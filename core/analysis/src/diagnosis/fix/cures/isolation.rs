@@ -38,7 +38,7 @@ pub(super) fn bulkheads(route: &Route<'_>) -> Alternatives {
         let settings =
             routes.iter().map(|it| (it.call.policy_path("bulkhead.permits"), json!(permits)));
         let text = sentence![
-            "let each call from",
+            "let each dependency of",
             caller,
             "hold at most",
             number(permits),
