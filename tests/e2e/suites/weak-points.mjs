@@ -70,6 +70,9 @@ export const tests = {
     const isCropped = (text) => text.scrollHeight > text.clientHeight || text.style.length > 0;
     for (const text of [".c-limit", ".because"]) assert.ok(!(await page.locator(text).evaluate(isCropped)), `${text} is cropped or shrunk`);
     assert.deepEqual(await violations(page), []);
+    // The list of changes gives way to the sliders while the timeline appears.
+    await button(page, "Find fixes").tap();
+    await page.locator(".c-changes").waitFor();
     await button(page.getByRole("group", { name: "With the design's incident" }), "See why it fails").tap();
     await shows(page.locator(".because"), /API is down|API crashe/);
     await button(page, "Find a fix").waitFor();

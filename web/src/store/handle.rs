@@ -123,5 +123,8 @@ struct AtCursorProps {
 
 #[component]
 fn AtCursor(props: &AtCursorProps) -> Html {
-    props.draw.emit(use_store(&props.dispatch, Follows::Frames))
+    let content = props.draw.emit(use_store(&props.dispatch, Follows::Frames));
+    // Yew renders a new component before it tells the others of their new siblings. A component without a node of its own would then point it at
+    // a removed sibling, which panics. So this one always has a text node.
+    html! { <>{ content }{ "" }</> }
 }

@@ -24,6 +24,7 @@ pub(in crate::simple) fn button(state: &StateHandle) -> Html {
     // One button does both, so that it keeps the focus.
     let name = match state.weak_points.fixes() {
         Some(Fixes::Searching) => "Cancel",
+        Some(Fixes::Found(changes)) if changes.is_empty() => "Close",
         _ if is_open => "Discard",
         _ => "Find fixes",
     };
