@@ -15,14 +15,14 @@ use std::thread;
 /// The magic number that starts a 64-bit raw profile: `\xfflprofr\x81`.
 const MAGIC: u64 = 0xff6c_7072_6f66_7281;
 
-/// The supported raw profile version, which the compiler has written since LLVM 19.
-const VERSION: u64 = 10;
+/// The supported raw profile version, which LLVM 23 writes.
+const VERSION: u64 = 11;
 
 /// The number of 64-bit fields in the header.
-const HEADER_FIELDS: usize = 16;
+const HEADER_FIELDS: usize = 19;
 
 /// The size of one function record, in bytes.
-const FUNCTION_RECORD_BYTES: u64 = 64;
+const FUNCTION_RECORD_BYTES: u64 = 72;
 
 /// Runs one of this binary's tests in a separate process, with an environment variable set. Returns its step count.
 ///

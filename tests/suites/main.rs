@@ -35,11 +35,13 @@ mod conservation;
 mod controls;
 #[cfg(not(target_arch = "wasm32"))]
 mod declarations;
+#[cfg(not(target_arch = "wasm32"))]
 mod deliveries;
 #[cfg(not(target_arch = "wasm32"))]
 mod diagnosis;
 #[cfg(not(target_arch = "wasm32"))]
 mod doubts;
+#[cfg(not(target_arch = "wasm32"))]
 mod evidence;
 #[cfg(not(target_arch = "wasm32"))]
 mod explanations;
@@ -71,6 +73,7 @@ mod ordinary_designs;
 mod outcomes;
 #[cfg(not(target_arch = "wasm32"))]
 mod own_designs;
+#[cfg(not(target_arch = "wasm32"))]
 mod pairs;
 #[cfg(not(target_arch = "wasm32"))]
 mod picture_privacy;
