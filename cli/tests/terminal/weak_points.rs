@@ -277,3 +277,29 @@ slos: [availability >= 99%]
     };
     assert_eq!([exit_code(&[]), exit_code(&flags)], [0, 1]);
 }
+
+#[test]
+fn a_share_of_failures_leaves_out_the_stalls() {
+    let design = "
+v: 1
+duration: 30s
+requests: { checkout: { weight: 3 }, recommendations: { weight: 3 }, inventory: {}, other: { weight: 3 } }
+nodes:
+  users: { kind: client }
+  api:
+    kind: service
+    threads: 2000
+    handlers: { checkout: [{ call: hub }], recommendations: [{ call: hub }], inventory: [{ call: sync }], other: [] }
+  sync: { kind: service, threads: 2000, handlers: { any: [{ call: hub }] } }
+  hub: { kind: service, threads: 2000 }
+calls: { api->hub: { timeout: 50ms } }
+workload: { users: { loop: open, to: api, rate: 200/s, mix: { requests: [checkout, recommendations, inventory, other] } } }
+";
+    // 60 % of the requests time out, and 10 % stall.
+    let text = report_of(design, &["--fixes", "0"]).stdout;
+    let row = text.lines().find(|line| line.starts_with("  hub ") && line.contains("   ")).unwrap();
+    let shares =
+        row.split(" % of requests fail").filter_map(|it| it.rsplit(' ').next()?.parse().ok());
+    let [crash, hang, _]: [u32; 3] = shares.collect::<Vec<_>>().try_into().expect(row);
+    assert!(crash.abs_diff(70) <= 3 && hang.abs_diff(60) <= 3, "{row}");
+}

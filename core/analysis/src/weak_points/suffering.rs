@@ -43,6 +43,8 @@ pub(super) struct Suffering<'a> {
     pub(super) sent: f64,
     /// Those that fail or stall, also during the recovery.
     pub(super) hit: f64,
+    /// Those among them that fail.
+    pub(super) failed: f64,
     /// The seconds for which the harm lasts, if it ends well before the incident.
     pub(super) brief_length: Option<f64>,
 }
@@ -110,6 +112,7 @@ impl<'a> Suffering<'a> {
             let harms = harms.iter().filter(|entry| entry.harm.victim == *victim);
             let mut fates: Vec<_> = harms.filter_map(|harm| Self::of(harm, timing)).collect();
             let hit = fates.iter().map(|it| it.hit).sum();
+            let failed = fates.iter().map(|it| it.failed).sum();
             sort::by(&mut fates, |left, right| {
                 right.hit.total_cmp(&left.hit).then(left.fate.cmp(&right.fate))
             });
@@ -119,6 +122,7 @@ impl<'a> Suffering<'a> {
             all.extend(fates.first().map(|main| Self {
                 is_mixed,
                 hit,
+                failed,
                 extent: stall.unwrap_or(main).extent,
                 ..*main
             }));
@@ -144,6 +148,7 @@ impl<'a> Suffering<'a> {
             spreads: entry.spreads,
             sent: entry.sent,
             hit: if fate <= Fate::Stalls { entry.share * entry.sent } else { 0.0 },
+            failed: if fate == Fate::Fails { entry.share * entry.sent } else { 0.0 },
             brief_length: (length < BRIEF_RATIO * timing.length.as_secs()).then_some(length),
         })
     }

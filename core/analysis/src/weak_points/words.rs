@@ -145,20 +145,22 @@ impl Wording<'_> {
     fn outage_clause(&self) -> Sentence {
         let severe: Group<'_> =
             self.evidence.sufferings.iter().filter(|it| it.is_severe()).collect();
-        let hits = |fate| severe.iter().filter(|it| it.fate == fate).map(|it| it.hit).sum::<f64>();
-        let (failed, stalled) = (hits(Fate::Fails), hits(Fate::Stalls));
-        let is_mixed = failed.min(stalled) >= MINOR_RATIO * failed.max(stalled)
-            || severe.iter().any(|it| it.is_mixed && it.hit >= MINOR_RATIO * (failed + stalled));
-        let verb = match (is_mixed, failed >= stalled) {
-            (true, _) => "fail or stall",
-            (false, true) => "fail",
-            (false, false) => "stall",
+        let hit: f64 = severe.iter().map(|it| it.hit).sum();
+        let failed: f64 = severe.iter().map(|it| it.failed).sum();
+        let (verb, count) = match hit - failed {
+            stalled if stalled <= MINOR_RATIO * failed => ("fail", failed),
+            stalled if failed <= MINOR_RATIO * stalled => ("stall", stalled),
+            _ => ("fail or stall", hit),
         };
         let is_whole = |it: &&Suffering<'_>| it.extent >= NEARLY_ALL && it.brief_length.is_none();
         if self.is_everyone(&severe) && severe.iter().all(is_whole) {
             return sentence!["all requests", verb];
         }
-        sentence![Quantity::percent(self.evidence.share), "of requests", verb]
+        sentence![
+            Quantity::percent(self.evidence.share * count / hit.max(1.0)),
+            "of requests",
+            verb
+        ]
     }
 
     pub(super) fn statement(&self) -> Sentence {
