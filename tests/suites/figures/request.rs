@@ -190,7 +190,7 @@ fn a_stale_token_is_lower_and_is_rejected_only_with_fencing() {
         );
         assert_eq!(parse_token(old), parse_token(request_figure.row_containing(result)));
         assert!(parse_token(old) < parse_token(new) && old.to < new.to);
-        request_figure.row_containing("paused for 3");
+        request_figure.row_containing("paused 3");
     }
 }
 

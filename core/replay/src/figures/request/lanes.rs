@@ -362,7 +362,7 @@ impl<'a> RowBuilder<'a> {
             }
             lane.text = match status {
                 Status::Paused if attempt.outcome == Some(Outcome::Success) => {
-                    *brief = format!("{}, paused for {}", lane.text, format_duration(to - from));
+                    *brief = format!("{}, paused {}", lane.text, format_duration(to - from));
                     brief.clone()
                 }
                 Status::Paused => format!("paused {}; {}", format_duration(to - from), lane.text),
