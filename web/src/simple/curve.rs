@@ -1,8 +1,7 @@
 //! The curve behind the slider in use, which shows a metric's value at each position and the positions at which a check fails.
 
 use netsplit_analysis::distinct::distinct;
-use netsplit_base::params::Kind;
-use netsplit_base::params::capitalize;
+use netsplit_base::params::{Kind, capitalize};
 use netsplit_base::summary::Metric;
 use netsplit_scenario::censoring::bound_prefix;
 use netsplit_session::session::curves::{Curve, Point, is_clear_change};
@@ -162,9 +161,8 @@ pub(super) fn legend(
     range: ValueRange,
     series: &Series,
 ) -> Html {
-    let is_left =
-        2 * series.iter().filter(|(x, y)| *x < 0.5 && range.fraction_from_top(*y) < 0.5).count()
-            < series.iter().filter(|(_, y)| range.fraction_from_top(*y) < 0.5).count();
+    let upper_points = series.iter().filter(|(_, y)| range.fraction_from_top(*y) < 0.5);
+    let is_left = 2 * upper_points.clone().filter(|(x, _)| *x < 0.5).count() < upper_points.count();
     let [low, high] =
         [range.low, range.high].map(|end| value_range::format_axis_value(metric.unit, end));
     html! {

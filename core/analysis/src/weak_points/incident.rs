@@ -182,7 +182,7 @@ pub fn without_incidents(document: &Document) -> Result<Document, Issues> {
     Ok(design)
 }
 
-/// True if `design` has incidents that its `calm` form lacks.
+/// True if `design` has incidents. `calm` must be the result of [`without_incidents`] for it.
 pub fn has_incidents(design: &Document, calm: &Document) -> bool {
     ["faults", "workload"].iter().any(|key| calm.value()[key] != design.value()[key])
 }

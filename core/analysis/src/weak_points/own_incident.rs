@@ -21,7 +21,7 @@ impl Survey {
     }
 }
 
-/// States the first SLO that the `new` design misses under its own incidents, and by more than the `old` one.
+/// Describes the first SLO that fails under the design's own incidents, and is worse in `new` than in `old`.
 pub(super) fn own_incident_cost(
     old: &Survey,
     new: &Survey,

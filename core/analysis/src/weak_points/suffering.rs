@@ -34,7 +34,7 @@ pub(super) enum Fate {
 pub(super) struct Suffering<'a> {
     pub(super) harm: &'a MeasuredHarm,
     pub(super) fate: Fate,
-    /// True if many of its requests fail, and many others stall.
+    /// True if both failures and stalls exceed [`MINOR_RATIO`] of the other.
     pub(super) is_mixed: bool,
     /// The fraction of its work that meets this fate, while the harm lasts.
     pub(super) extent: f64,

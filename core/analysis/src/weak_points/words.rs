@@ -15,10 +15,10 @@ use super::untested::Untested;
 use crate::diagnosis::review::MeasuredHarm;
 use crate::distinct::distinct;
 
-/// The most characters of a cell in a table that wraps its text.
+/// The maximum length of a cell, in characters, in a table that wraps text.
 pub(super) const CELL_WIDTH: usize = 56;
 
-/// The most characters of a cell on one line, so that three fit beside a label in 120 columns.
+/// The maximum length of a single-line cell, so that three fit beside a label in 120 columns.
 pub(super) const NARROW_CELL_WIDTH: usize = 28;
 
 /// The most request types or topics that a sentence names in one clause.
@@ -75,7 +75,7 @@ enum Subject {
     Data,
     /// Requests that fail or stall.
     Outage,
-    /// A few such requests, or work that is only slower.
+    /// A small number of failed or stalled requests, a fallback, or increased latency.
     Detail,
 }
 
@@ -340,7 +340,7 @@ impl Wording<'_> {
     }
 }
 
-/// True if so few requests fail or stall that their ratio would be chance.
+/// True if too few requests fail or stall for their ratio to be statistically meaningful.
 fn is_few(group: &Group<'_>) -> bool {
     group.iter().all(|it| it.is_severe() && it.extent < NEARLY_ALL)
         && group.iter().map(|it| it.hit).sum::<f64>() < FEW_REQUESTS + 0.5

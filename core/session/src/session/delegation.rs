@@ -14,7 +14,7 @@ use crate::finding::FindingJob;
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Ticket(u32);
 
-/// A run for a helper.
+/// A request to a helper to simulate one scenario with one seed.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct DelegatedRun {
     pub(super) ticket: Ticket,
@@ -49,7 +49,6 @@ impl Helpers {
 
     /// The run to work on while the finding waits for a helper.
     pub(super) fn run_meanwhile(&self, job: &FindingJob, store: &RunStore) -> Option<PlannedRun> {
-        self.0.iter().flatten().next()?;
         job.awaited_run().filter(|awaited| self.is_computing(&awaited.key))?;
         self.open_runs(job, store).map(|(_, run)| run).next()
     }

@@ -141,7 +141,7 @@ pub enum Response {
     Reviewed(u32, Box<Review>),
     /// The results of further seeds for the run with this number, whose passes were pending.
     Settled(u32, SeedFindings),
-    /// A run for a helper.
+    /// A simulation request that the page forwards to a helper.
     Delegate(DelegatedRun),
     /// The answer to `Message::Measure`.
     Measured(Ticket, RunResults),

@@ -62,7 +62,7 @@ pub fn assignments(settings: &[String]) -> Vec<(String, String)> {
     pairs.map(|(path, text)| (path.to_owned(), text.to_owned())).collect()
 }
 
-/// The finished results of a table. The search for changes takes them, so that they do not run twice.
+/// The completed results of a table. The search for changes reuses them instead of simulating them again.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct KnownResults {
     cells: Vec<Option<Arc<Cell>>>,

@@ -52,7 +52,7 @@ impl Jobs<Simulator> for Queue {
         }
     }
 
-    /// The session never waits for a helper.
+    /// A helper's failure is ignored, because the session simulates any missing run itself.
     fn fail(&mut self, _: &str) {}
 }
 
