@@ -211,6 +211,17 @@ fn a_client_whose_requests_hang_does_not_look_healthy() {
 }
 
 #[test]
+fn a_small_share_of_failures_does_not_hide_overdue_requests() {
+    let (run, replay) = run_lab("metastable-retry", &[]);
+    let sent = Instant::from_secs(11.5)..Instant::from_secs(12.0);
+    let requests = run.recording.operations.iter().filter(|it| sent.contains(&it.arrived));
+    let (served, failed) = requests.partition::<Vec<&_>, _>(|it| it.is_success());
+    assert!(failed.len() > served.len());
+    let callout = drawing_at(&replay, "system", 12.0).callout.text;
+    assert!(callout.ends_with("% of requests time out, and more are overdue"), "{callout}");
+}
+
+#[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_retries_on_a_card_are_its_rate_less_the_arrivals() {
     let (run, replay) = run_lab("metastable-retry", &[]);

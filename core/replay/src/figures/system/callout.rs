@@ -121,7 +121,7 @@ impl SystemSource {
             return;
         }
         if let Some(trouble) = tally.dominant_harm() {
-            return self.explain_harm(cursor, drawing, &trouble, is_storm);
+            return self.explain_harm(cursor, drawing, (&trouble, &tally), is_storm);
         }
         // Of several outages, requests meet the one nearest to the clients.
         let rank = |&&(symptom, _, card): &&LocatedSymptom| {
@@ -210,7 +210,7 @@ impl SystemSource {
         &self,
         cursor: &Cursor<'_>,
         drawing: &mut Drawing,
-        trouble: &DominantHarm,
+        (trouble, tally): (&DominantHarm, &OutcomeTally),
         is_storm: bool,
     ) {
         let DominantHarm { harm, percent, label, range } = trouble;
@@ -218,7 +218,10 @@ impl SystemSource {
             !self.graph.cards_of(cause.place.node(&cursor.plan.shape).into()).is_empty()
         };
         let Some((cause, text)) = cursor.cause_and_callout(*harm, *range).filter(is_drawn) else {
-            drawing.callout = label.style.label(format!("{percent} % of requests {}", label.text));
+            // The chart already shows what becomes of the overdue requests.
+            let overdue = tally.notable_overdue_count().map_or("", |_| ", and more are overdue");
+            drawing.callout =
+                label.style.label(format!("{percent} % of requests {}{overdue}", label.text));
             return;
         };
         drawing.callout_cause = Some(CauseKey::of(cause, &cursor.plan.shape));
