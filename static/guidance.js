@@ -1,5 +1,5 @@
 // Advice on a scenario, and the way to a new one. The page loads this when one of the two is asked for first.
-import { ToolsWorker } from "./PROGRAM.js";
+import { FixSearch, ToolsWorker } from "./PROGRAM.js";
 
 const version = new URL(import.meta.url).search;
 const beside = (file) => new URL(`./${file}${version}`, import.meta.url);
@@ -117,30 +117,30 @@ class Advice extends Guidance {
   }
 }
 
-const fixWorker = new ToolsWorker("the search for a fix");
-
 /** Downloads and starts the search before it is asked for. */
-export const prefetchFixSearch = () => fixWorker.request({ method: "load" });
+export const prefetchFixSearch = () => FixSearch.prefetch();
 
 /** Searches for one fix of the failed SLOs of the attributes `scenario` and `seed`, and passes it to the page at once. */
 class Fixes extends Guidance {
+  #search;
+
   disconnectedCallback() {
-    fixWorker.cancel();
+    this.#search?.free();
+    this.#search = undefined;
   }
 
   async show() {
     const status = element("p", { role: "status", textContent: "Loading the search…" });
     const count = element("p", { className: "hint", textContent: "No runs yet" });
     this.replaceChildren(status, element("progress", { ariaLabel: "Search for a fix" }), count);
-    await prefetchFixSearch();
-    status.textContent = "Testing changes that remove the cause…";
-    let runs = 0;
-    const onRun = () => {
-      runs += 1;
-      count.textContent = `${runs} ${runs === 1 ? "run" : "runs"} so far`;
+    const onRuns = (runs) => {
+      if (!runs) status.textContent = "Testing changes that remove the cause…";
+      else count.textContent = `${runs} ${runs === 1 ? "run" : "runs"} so far`;
     };
-    const job = { method: "findFixes", scenario: this.getAttribute("scenario"), seed: Number(this.getAttribute("seed")), tile: this.getAttribute("tile") ?? undefined };
-    const { fix, unfixed } = await fixWorker.request(job, onRun);
+    const answer = new Promise((resolve, reject) => {
+      this.#search = new FixSearch(this.getAttribute("scenario"), Number(this.getAttribute("seed")), this.getAttribute("tile"), onRuns, resolve, reject);
+    });
+    const { fix, unfixed } = JSON.parse(await answer.finally(() => this.disconnectedCallback()));
     if (fix) this.choose(...fix);
     else this.replaceChildren(element("div", { role: "status" }, ...unfixed.map((answer) => this.#answer(answer))));
   }

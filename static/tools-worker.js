@@ -36,19 +36,10 @@ const call = ({ name, values }) => JSON.parse(tools[name](...values));
 /** @param {{ challenge: string, solution: string }} job */
 const grade = ({ challenge, solution }) => JSON.parse(tools.gradeSolution(challenge, solution, report));
 
-/** @param {{ scenario: string, seed: number, tile?: string }} job */
-const findFixes = ({ scenario, seed, tile }) => JSON.parse(tools.findFixes(scenario, seed, tile, () => report({ ran: true })));
-
-/** @param {{ scenario: string, seed: number, known?: Uint8Array }} job */
-const findChanges = ({ scenario, seed, known }) => tools.findChanges(scenario, seed, known, () => report({ ran: true }));
-
 /** @param {{ request: string }} job */
 const drawPicture = ({ request }) => tools.drawPicture(request, () => report({ ran: true }));
 
-/** Only starts the worker. */
-const load = () => true;
-
-const METHODS = { buildModel, grade, findFixes, findChanges, drawPicture, load, call };
+const METHODS = { buildModel, grade, drawPicture, call };
 
 export function start() {
   self.onmessage = ({ data }) => {

@@ -3,6 +3,8 @@
 use std::sync::OnceLock;
 
 use netsplit_base::summary::Summary;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use crate::guidance::Job;
 
@@ -18,9 +20,15 @@ pub trait Executor {
         (0..count).for_each(task);
     }
 
+    /// For workers without shared memory, which all execute the same search: each calls `task` for some indices below `count`, and receives the
+    /// results of all, in order. `None` if no worker shares these tasks.
+    fn all_gather(&self, _count: usize, _task: &dyn Fn(usize) -> Vec<u8>) -> Option<Vec<Vec<u8>>> {
+        None
+    }
+
     /// Calls [`Job::run`] on each job, and returns the summaries in the same order.
     fn run_jobs(&self, jobs: &[Job]) -> Vec<Summary> {
-        map(self, jobs.len(), &|index| jobs[index].run())
+        Job::run_all(jobs, self)
     }
 }
 
@@ -37,7 +45,20 @@ impl<F: Fn(&[Job]) -> Vec<Summary>> Executor for F {
 }
 
 /// The results of `task` for each index below `count`, in order.
-pub fn map<T: Send + Sync>(
+pub fn map<T: Send + Sync + Serialize + DeserializeOwned>(
+    executor: &(impl Executor + ?Sized),
+    count: usize,
+    task: &(dyn Fn(usize) -> T + Sync),
+) -> Vec<T> {
+    let encode = |index| postcard::to_vec(&task(index)).unwrap_or_default();
+    let decode = |bytes: &Vec<u8>| postcard::from_bytes(bytes).ok();
+    let gathered = executor.all_gather(count, &encode);
+    let gathered = gathered.and_then(|results| results.iter().map(decode).collect());
+    gathered.unwrap_or_else(|| map_in_memory(executor, count, task))
+}
+
+/// Like [`map`], for results that cannot leave a worker.
+pub(crate) fn map_in_memory<T: Send + Sync>(
     executor: &(impl Executor + ?Sized),
     count: usize,
     task: &(dyn Fn(usize) -> T + Sync),

@@ -140,7 +140,7 @@ impl Jobs<Sampler> for Samples {
         Some(SamplerRequest::Plan(self.designs.clone()))
     }
 
-    fn next(&mut self, _: bool) -> Option<SamplerRequest> {
+    fn next(&mut self, _: usize) -> Option<SamplerRequest> {
         let run_id = self.queued_runs.pop()?;
         let metric = (self.is_for_one_metric && run_id.seed > 1).then(|| self.selected_metric());
         Some(SamplerRequest::Run(run_id, metric.flatten().map(|metric| metric.id.clone())))
@@ -246,7 +246,7 @@ mod tests {
         let mut sampler = Sampler::default();
         sampler.execute(samples.setup_request().unwrap());
         let mut runs = 0;
-        while let Some(request) = samples.next(true) {
+        while let Some(request) = samples.next(0) {
             samples.take(sampler.execute(request).unwrap());
             runs += 1;
         }

@@ -68,8 +68,10 @@ impl Jobs<Sampler> for Trials {
         Some(SamplerRequest::Plan(Vec::new()))
     }
 
-    fn next(&mut self, is_first: bool) -> Option<SamplerRequest> {
-        if is_first && let Some(coordinator_request) = self.coordinator_request() {
+    fn next(&mut self, worker: usize) -> Option<SamplerRequest> {
+        if worker == 0
+            && let Some(coordinator_request) = self.coordinator_request()
+        {
             return Some(coordinator_request);
         }
         let (number, trial) = self.queued.pop_front()?;
@@ -156,7 +158,7 @@ mod tests {
         while !trials.is_over() {
             let workers = samplers.iter_mut().enumerate();
             let responses =
-                workers.filter_map(|(index, sampler)| sampler.execute(trials.next(index == 0)?));
+                workers.filter_map(|(index, sampler)| sampler.execute(trials.next(index)?));
             let responses: Vec<_> = responses.collect();
             assert!(!responses.is_empty(), "all wait for each other");
             responses.into_iter().rev().for_each(|response| trials.take(response));

@@ -4,6 +4,7 @@ pub(crate) mod client;
 pub(crate) mod pool;
 pub mod program;
 pub mod reader;
+pub mod search;
 pub mod session;
 pub mod surveyor;
 pub mod tools;

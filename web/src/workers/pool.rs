@@ -1,4 +1,4 @@
-//! A pool of workers that run simulations in parallel, one job at a time each: those of a study, the cells of the weak points, or the seeds of a finding.
+//! A pool of workers that run simulations in parallel, one job at a time each: those of a study or a search, the cells of the weak points, or the seeds of a finding.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -44,8 +44,8 @@ pub(crate) trait Jobs<S: Service> {
     fn worker_count(&self) -> usize {
         spare_cores(1)
     }
-    /// Returns the next request for an idle worker. `None` is not final: a later response may make more work available.
-    fn next(&mut self, is_first: bool) -> Option<S::Request>;
+    /// Returns the next request for the idle worker with this index. `None` is not final: a later response may make more work available.
+    fn next(&mut self, worker: usize) -> Option<S::Request>;
     /// Records a response.
     fn take(&mut self, done: S::Response);
     /// Stops the work after a worker failure.
@@ -151,7 +151,7 @@ impl<S: Service> Workers<S> {
     fn assign_jobs(&mut self) {
         let mut task = self.task.borrow_mut();
         self.idle.retain(|&index| {
-            let job = task.next(index == 0);
+            let job = task.next(index);
             job.inspect(|job| self.clients[index].request(job)).is_none()
         });
     }

@@ -2,27 +2,20 @@
 //!
 //! Arguments and results are JSON.
 
-use js_sys::Function;
-use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis};
-use netsplit_analysis::diagnosis::fix::words::Remedy;
-use netsplit_analysis::executor::{Executor, Serial};
+use netsplit_analysis::executor::Serial;
 use netsplit_analysis::guidance;
 use netsplit_analysis::guidance::guide::{self, Answers};
 use netsplit_analysis::guidance::{
     Assessment, Difference, Failure, FixTrial, Rating, Simulator, advisor,
 };
-use netsplit_analysis::weak_points::{self, DEFAULT_CHANGES, Survey};
 use netsplit_base::params::{Field, Issue, Issues};
-use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
-use netsplit_scenario::sentence::{Mention, Sentence, TextSpan};
-use netsplit_session::session::checks::checks;
-use netsplit_session::weak_points::{KnownResults, ProposedChange};
-use netsplit_worker::protocol;
 use serde_json::{Value, json};
-use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
+
+use crate::fixes::answers;
 
 /// The event budget for measuring one piece of advice: a few seconds in a browser.
 const ADVICE_EVENT_BUDGET: f64 = 5e6;
@@ -43,54 +36,6 @@ fn with_simulator(
     to_json_result(try_measure())
 }
 
-/// Executes tasks in turn, and reports each to the page.
-struct InTurn<'a>(&'a dyn Fn());
-
-impl Executor for InTurn<'_> {
-    fn for_each(&self, count: usize, task: &(dyn Fn(usize) + Sync)) {
-        (0..count).map(task).for_each(|()| self.0());
-    }
-}
-
-/// The answers for the failed SLOs that `is_wanted` accepts, with one change for all of them.
-fn answers(
-    document: &Document,
-    (run, seed): (&Run, u32),
-    is_wanted: &dyn Fn(&Answer) -> bool,
-    on_run: &dyn Fn(),
-) -> Vec<Answer> {
-    let mut diagnosis = Diagnosis::of(run, seed);
-    diagnosis.answers.retain(is_wanted);
-    diagnosis.experiment(document, (run, seed), &InTurn(on_run), &|| false);
-    diagnosis.answers
-}
-
-/// The answers for the SLOs of the selected tile, or for all SLOs if those have not failed.
-///
-/// One change may serve all SLOs. If it does not meet the tile's, the search is repeated for those alone.
-fn answers_for_tile(
-    document: &Document,
-    seed: u32,
-    tile: Option<&str>,
-    on_run: &dyn Fn(),
-) -> Result<Vec<Answer>, Issues> {
-    let run = runner::run(document, seed)?;
-    let checks = checks(&run.summary);
-    let is_selected = |answer: &Answer| {
-        let mut of_tile = checks.iter().filter(|check| Some(check.subject()) == tile);
-        of_tile.any(|check| answer.slo.as_deref() == Some(check.id))
-    };
-    let all = answers(document, (&run, seed), &|_| true, on_run);
-    let (selected, others): (Vec<_>, Vec<_>) = all.into_iter().partition(is_selected);
-    Ok(if selected.is_empty() {
-        others
-    } else if others.is_empty() || selected.iter().any(|answer| answer.remedy.fix().is_some()) {
-        [selected, others].concat()
-    } else {
-        answers(document, (&run, seed), &is_selected, on_run)
-    })
-}
-
 /// The `diagnosis` of `netsplit run --json`.
 ///
 /// # Errors
@@ -104,92 +49,9 @@ pub fn diagnose(
 ) -> Result<String, String> {
     let answers = ScenarioText { json: scenario.into(), is_lab }.parse().and_then(|document| {
         let run = runner::run_sampled(&document, seed, sample)?;
-        Ok(answers(&document, (&run, seed), &|_| true, &|| {}))
+        Ok(answers(&document, (&run, seed), &|_| true, &Serial))
     });
     to_json_result(answers.map(|answers| json!(answers)))
-}
-
-/// Like [`diagnose`], for the page and its selected `tile`. SLOs that fail for one reason share an answer, and `on_run` is called after each rerun.
-/// `fix` is the fix, or else the change that helps most. It lists its name, a statement, the path of the trigger's setting, and then its changes.
-///
-/// # Errors
-/// If the scenario is invalid.
-#[wasm_bindgen(js_name = findFixes, skip_typescript)]
-#[expect(clippy::needless_pass_by_value, reason = "wasm-bindgen takes no optional reference")]
-pub fn find_fixes(
-    scenario: &str,
-    seed: u32,
-    tile: Option<String>,
-    on_run: &Function,
-) -> Result<String, String> {
-    let on_run = || drop(on_run.call0(&JsValue::NULL));
-    let offer = |document: Document| {
-        let mut remaining = answers_for_tile(&document, seed, tile.as_deref(), &on_run)?;
-        let remedies = || remaining.iter().map(|answer| &answer.remedy);
-        if let Some(fix) =
-            remedies().find_map(Remedy::fix).or_else(|| remedies().find_map(Remedy::mitigation))
-        {
-            let slider = fix.trigger_setting.clone().unwrap_or_default();
-            let texts =
-                [&[fix.name.clone(), page_text(&fix.statement), slider], &fix.set[..]].concat();
-            return Ok(json!({ "fix": texts, "unfixed": [] }));
-        }
-        let mut groups = Vec::new();
-        while let Some(answer) = remaining.first().cloned() {
-            let covered = remaining.extract_if(.., |other| answer.covers(other));
-            let slos: Vec<_> = covered.map(|other| other.slo).collect();
-            let parts: Vec<_> =
-                answer.parts().iter().map(|(label, text)| (*label, page_text(text))).collect();
-            groups.push(
-                json!({ "slos": slos, "parts": parts, "stoppedEarly": answer.stopped_early }),
-            );
-        }
-        Ok(json!({ "fix": null, "unfixed": groups }))
-    };
-    to_json_result(Document::parse(scenario).and_then(offer))
-}
-
-/// The changes that clear most weak points, as a list of [`ProposedChange`]. `known` holds packed [`KnownResults`], and `on_run` is called as the search goes on.
-///
-/// # Errors
-/// If the scenario is invalid.
-#[wasm_bindgen(js_name = findChanges, skip_typescript)]
-pub fn find_changes(
-    scenario: &str,
-    seed: u32,
-    known: &JsValue,
-    on_run: &Function,
-) -> Result<String, String> {
-    let on_run = || drop(on_run.call0(&JsValue::NULL));
-    let propose = |survey: Survey| {
-        let known: KnownResults = protocol::unpack(known).unwrap_or_default();
-        let (cells, load) = known.complete(&survey, &on_run);
-        let changes =
-            weak_points::changes(&survey, &cells, &load, DEFAULT_CHANGES, &InTurn(&on_run));
-        let changes = changes.iter().map(|change| ProposedChange {
-            text: page_text(&change.text),
-            gain: page_text(&change.gain),
-            cost: change
-                .cost
-                .as_ref()
-                .map_or_else(|| "Nothing gets clearly worse.".to_owned(), page_text),
-            set: change.set.clone(),
-        });
-        json!(changes.collect::<Vec<_>>())
-    };
-    to_json_result(Document::parse(scenario).and_then(|it| Survey::new(&it, seed)).map(propose))
-}
-
-/// A sentence as text that a link can carry. A name that may run from right to left is isolated, so that it cannot reorder its neighbours.
-fn page_text(sentence: &Sentence) -> String {
-    let text = |span: TextSpan| match span.mention {
-        Some(mention) if mention.is_name() && !span.text.is_ascii() => {
-            format!("\u{2068}{}\u{2069}", span.text)
-        }
-        Some(Mention::Quantity) => span.text.replace(' ', "\u{a0}"),
-        _ => span.text,
-    };
-    sentence.spans().into_iter().map(text).collect()
 }
 
 /// A scenario's failed checks with their causes and fixes, and its advice without measurements.
@@ -304,7 +166,7 @@ fn parse_answers(answers: &str) -> Result<Answers, Issues> {
 }
 
 /// Serialises a value as JSON, or its errors as text.
-fn to_json_result(result: Result<Value, Issues>) -> Result<String, String> {
+pub(crate) fn to_json_result(result: Result<Value, Issues>) -> Result<String, String> {
     let text = result.map(|value| value.to_string());
     text.map_err(|issues| issues.to_string())
 }

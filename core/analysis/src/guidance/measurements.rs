@@ -7,9 +7,10 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_scenario::evaluation::harm_list::HarmList;
+use serde::{Deserialize, Serialize};
 
 /// Measurements of one run.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Measurements {
     /// The load on each node, by node index.
     pub(super) node_loads: Vec<NodeLoad>,
@@ -18,7 +19,7 @@ pub(super) struct Measurements {
 }
 
 /// The load on a node.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct NodeLoad {
     /// The thread pool utilisation of the node's busiest instance.
     pub(super) thread_utilisation: Option<UtilisationByThird>,

@@ -17,7 +17,7 @@ use netsplit_scenario::scenario::settings::{Role, Setting};
 use netsplit_scenario::scenario::value_at;
 
 use super::measurements::Measurements;
-use crate::executor::Executor;
+use crate::executor::{Executor, map};
 use crate::experiment;
 use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{PlannedRun, RunKey, RunStore};
@@ -111,6 +111,16 @@ impl Job {
         let summary = evaluate_trial(&facts);
         self.measurements.get_or_init(|| Arc::new(Measurements::of(&facts)));
         summary
+    }
+
+    /// Runs jobs, possibly in other workers.
+    pub(crate) fn run_all(jobs: &[Self], executor: &(impl Executor + ?Sized)) -> Vec<Summary> {
+        let run = |index: usize| (jobs[index].run(), jobs[index].measurements.get().cloned());
+        let keep = |(job, (summary, measurements)): (&Self, (Summary, Option<_>))| {
+            job.measurements.get_or_init(|| measurements.unwrap_or_default());
+            summary
+        };
+        jobs.iter().zip(map(executor, jobs.len(), &run)).map(keep).collect()
     }
 
     /// Like [`Self::run`], but also diagnoses the run, so that its caveats include those about unset defaults.

@@ -6,6 +6,7 @@ use netsplit_scenario::evaluation::harm_list::Victim;
 use netsplit_scenario::results::Damage;
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::{Piece, Quantity, Sentence};
+use serde::{Deserialize, Serialize};
 
 use super::cell::{Cell, CellHarm, State, state_of_count};
 use super::load::{LoadLimit, times};
@@ -42,7 +43,7 @@ pub struct HarmRecord {
 }
 
 /// One way in which a cell is worse.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Regression {
     /// The incident and what it now does, without a full stop.
     pub text: Sentence,

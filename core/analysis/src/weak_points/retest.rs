@@ -10,7 +10,7 @@ use super::cell::{Cell, State};
 use super::comparison::Regression;
 use super::incident::{CellKey, Incident, Part, brief_hangs, incident_of};
 use super::survey::Survey;
-use crate::executor::map;
+use crate::executor::{map, map_in_memory};
 use crate::guidance::Simulator;
 
 /// The same incident in a changed design, unless that needs a longer one.
@@ -54,7 +54,9 @@ pub(crate) fn cost_in_rows(
         survey.fault_free = fault_free.clone();
         Some(survey)
     };
-    let [Some(old), Some(new)] = &map(simulator.executor, 2, &survey)[..] else { return None };
+    let [Some(old), Some(new)] = &map_in_memory(simulator.executor, 2, &survey)[..] else {
+        return None;
+    };
     let is_changed = |incident: &&Incident| matches!(&incident.key.part, Part::Node(key) if nodes.contains(&key.as_str()));
     let incidents: Vec<_> = old.incidents().iter().filter(is_changed).collect();
     let retest = |index: usize| {

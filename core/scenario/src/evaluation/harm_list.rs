@@ -8,7 +8,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::vocabulary::Outcome;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 use super::backlog::async_routes;
 use super::harms::has_failed;
@@ -31,7 +31,7 @@ pub enum Victim {
 }
 
 /// One request or event.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Work {
     /// When it began.
     pub from: Instant,
@@ -42,7 +42,7 @@ pub struct Work {
 }
 
 /// One occurrence of a harm.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Occurrence {
     /// The start of the request, or else the time of the harm.
     pub from: Instant,
@@ -52,11 +52,20 @@ pub struct Occurrence {
     pub node: u16,
 }
 
+/// The id of a [`Declaration`]. Behind an alias, serde does not try to borrow it from the input.
+type MetricId = &'static str;
+
+fn declared_metric<'de, D: Deserializer<'de>>(input: D) -> Result<Option<MetricId>, D::Error> {
+    let id = Option::<String>::deserialize(input)?;
+    Ok(id.and_then(|id| Declaration::with_id(&id)).map(|result| result.id))
+}
+
 /// One harm to one victim.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct VictimHarm {
     /// The id of the metric that counts it; `None` for failed `async` calls and overwritten updates.
-    pub metric: Option<&'static str>,
+    #[serde(deserialize_with = "declared_metric")]
+    pub metric: Option<MetricId>,
     /// What happens to the work.
     pub damage: Damage,
     /// The number of occurrences in the whole run.
@@ -66,7 +75,7 @@ pub struct VictimHarm {
 }
 
 /// The work of one victim, and its harms. Slowness is relative, so it is left to the reader of `work`.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Flow {
     /// The requests or events of the whole run.
     pub work: Vec<Work>,
@@ -75,7 +84,7 @@ pub struct Flow {
 }
 
 /// The harms of a run. It is empty if the run was sampled.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct HarmList {
     /// Each victim that has work or a harm.
     pub flows: SortedMap<Victim, Flow>,

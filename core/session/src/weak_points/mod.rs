@@ -11,6 +11,7 @@ mod surveyor;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use netsplit_analysis::executor::{self, Executor};
 use netsplit_analysis::weak_points::{
     self, Cell, CellKey, Explanation, FailureMode, Survey, Table,
 };
@@ -70,21 +71,19 @@ pub struct KnownResults {
 }
 
 impl KnownResults {
-    /// The cells and the load of `survey`, which must be of the same design and seed. `on_run` is called for each missing cell.
+    /// The cells and the load of `survey`, which must be of the same design and seed. `executor` runs the missing cells.
     pub fn complete(
         &self,
         survey: &Survey,
-        on_run: &dyn Fn(),
+        executor: &dyn Executor,
     ) -> (Vec<Cell>, weak_points::LoadLimit) {
-        let cell = |(index, incident)| {
-            let known = self.cells.get(index).and_then(Option::as_deref).cloned();
-            known.unwrap_or_else(|| {
-                on_run();
-                survey.cell(incident)
-            })
-        };
-        let cells = survey.incidents().iter().enumerate().map(cell).collect();
-        (cells, self.load.as_deref().cloned().unwrap_or_else(|| survey.load()))
+        let incidents = survey.incidents();
+        let known = |index: usize| self.cells.get(index).and_then(Option::as_deref);
+        let missing: Vec<_> = (0..incidents.len()).filter(|it| known(*it).is_none()).collect();
+        let run = |index: usize| survey.cell(&incidents[missing[index]]);
+        let mut new = executor::map(executor, missing.len(), &run).into_iter();
+        let cells = (0..incidents.len()).filter_map(|it| known(it).cloned().or_else(|| new.next()));
+        (cells.collect(), self.load.as_deref().cloned().unwrap_or_else(|| survey.load()))
     }
 }
 

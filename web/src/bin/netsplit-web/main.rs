@@ -7,6 +7,7 @@ pub mod block;
 pub mod references;
 
 use js_sys::{Function, Promise};
+use netsplit_web::workers::search::{Search, SearchEvent, SearchPool, Target};
 use netsplit_web::workers::tools::ToolsClient;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -58,5 +59,41 @@ impl ToolsWorker {
     /// Cancels all pending requests.
     pub fn cancel(&self) {
         self.0.cancel();
+    }
+}
+
+/// The search of Find a fix. `free` cancels it.
+#[wasm_bindgen(skip_typescript)]
+pub struct FixSearch {
+    _pool: SearchPool,
+}
+
+#[wasm_bindgen]
+impl FixSearch {
+    /// See [`SearchPool::prefetch`].
+    pub fn prefetch() {
+        SearchPool::prefetch();
+    }
+
+    /// Starts the search. It passes its number of runs to `progress`, and then its answer to `resolve`, or a message to `reject`.
+    #[wasm_bindgen(constructor)]
+    pub fn new(
+        scenario: String,
+        seed: u32,
+        tile: Option<String>,
+        progress: Function,
+        resolve: Function,
+        reject: Function,
+    ) -> Self {
+        let notify = move |event| {
+            let (callback, value) = match event {
+                SearchEvent::Progress(count) => (&progress, count.into()),
+                SearchEvent::Finished(Ok(answer)) => (&resolve, answer.into()),
+                SearchEvent::Finished(Err(message)) => (&reject, message.into()),
+            };
+            drop(callback.call1(&JsValue::NULL, &value));
+        };
+        let search = Search { scenario, seed, target: Target::Fix(tile) };
+        Self { _pool: SearchPool::start(search, notify.into()) }
     }
 }

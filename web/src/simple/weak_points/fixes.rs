@@ -1,18 +1,13 @@
 //! Find fixes: its buttons, and the list of changes, which takes the place of the sliders. The search runs in the tools binary.
 
-use js_sys::futures::spawn_local;
-use js_sys::{Function, Object};
 use netsplit_base::params::counted;
 use netsplit_session::weak_points::{ProposedChange, SurveyKey};
-use netsplit_worker::protocol::{pack, set};
-use wasm_bindgen::JsCast;
-use wasm_bindgen::prelude::Closure;
 use yew::prelude::*;
 
 use crate::browser::host;
 use crate::store::weak_points::{Fixes, WeakPointAction};
 use crate::store::{Action, Dispatch, StateHandle};
-use crate::workers::tools::ToolsClient;
+use crate::workers::search::{self, SearchEvent, SearchPool, Target};
 
 const NO_FIX: &str = "No change was found that clears a weak point without doing more harm.";
 
@@ -80,37 +75,26 @@ struct SearchProps {
 /// Runs the search and counts its runs. Unmounting cancels it.
 #[component]
 fn Search(props: &SearchProps) -> Html {
-    let run_count = use_state(|| 0_usize);
+    let run_count = use_state_eq(|| 0_usize);
     let (set_count, dispatch) = (run_count.setter(), props.dispatch.clone());
     use_effect_with(props.design.clone(), move |design| {
-        let message = Object::new();
-        set(&message, "method", &"findChanges".into());
-        set(&message, "scenario", &(*design.scenario.json).into());
-        set(&message, "seed", &design.seed.into());
-        if let Some(table) = dispatch.latest().weak_points.table(design) {
-            set(&message, "known", &pack(&table.known_results()));
-        }
-        let mut count = 0;
-        let on_run = Closure::<dyn FnMut()>::new(move || {
-            count += 1;
-            set_count.set(count);
-        });
-        let client = ToolsClient::new("the search for fixes".to_owned());
-        let on_progress = on_run.as_ref().unchecked_ref::<Function>().clone();
-        let response = client.request(&message, Some(on_progress));
-        spawn_local(async move {
-            let text = |value: wasm_bindgen::JsValue| value.as_string().unwrap_or_default();
-            let changes = response.await.map_err(text).and_then(|json| {
-                serde_json::from_str::<Vec<_>>(&text(json)).map_err(|error| error.to_string())
-            });
-            let ticked = |changes: Vec<_>| changes.into_iter().map(|it| (it, true)).collect();
-            let fixes = changes.map(ticked).map_or_else(Fixes::Failed, Fixes::Found);
-            dispatch.dispatch(Action::WeakPoints(WeakPointAction::Fixes(fixes)));
-        });
-        move || {
-            client.cancel();
-            drop(on_run);
-        }
+        let known =
+            dispatch.latest().weak_points.table(design).map_or_default(|it| it.known_results());
+        let (scenario, seed) = (design.scenario.json.to_string(), design.seed);
+        let search = search::Search { scenario, seed, target: Target::Changes(known) };
+        let notify = move |event| match event {
+            SearchEvent::Progress(count) => set_count.set(count),
+            SearchEvent::Finished(answer) => {
+                let changes = answer.and_then(|json| {
+                    serde_json::from_str::<Vec<_>>(&json).map_err(|error| error.to_string())
+                });
+                let ticked = |changes: Vec<_>| changes.into_iter().map(|it| (it, true)).collect();
+                let fixes = changes.map(ticked).map_or_else(Fixes::Failed, Fixes::Found);
+                dispatch.dispatch(Action::WeakPoints(WeakPointAction::Fixes(fixes)));
+            }
+        };
+        let pool = SearchPool::start(search, notify.into());
+        move || drop(pool)
     });
     html! {
         <p><progress aria-label="Search for fixes" />{ format!("Testing changes against every failure: {} so far.", counted(*run_count, "run")) }</p>

@@ -22,7 +22,7 @@ impl Jobs<Surveyor> for Survey {
         Some(SurveyRequest::Open(self.key.clone()))
     }
 
-    fn next(&mut self, _: bool) -> Option<SurveyRequest> {
+    fn next(&mut self, _: usize) -> Option<SurveyRequest> {
         let state = self.dispatch.latest();
         let job = state.next_survey_job(&self.key, &self.started)?;
         self.started.push(job);

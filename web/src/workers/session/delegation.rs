@@ -35,7 +35,7 @@ impl Jobs<Simulator> for Queue {
         count()
     }
 
-    fn next(&mut self, _: bool) -> Option<Message> {
+    fn next(&mut self, _: usize) -> Option<Message> {
         self.requests.pop_front()
     }
 

@@ -2,6 +2,7 @@
 
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::sentence::Sentence;
+use serde::{Deserialize, Serialize};
 
 use super::Candidate;
 use super::cures::Cure;
@@ -18,7 +19,7 @@ const RUN_BUDGET: f64 = 30.0;
 const MIN_EVENTS: f64 = 5e5;
 
 /// A change that meets a goal, or helps most with it.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub(crate) struct Proposal {
     /// The change as imperative sentences.
     pub(crate) text: Sentence,
