@@ -34,14 +34,14 @@ function describeRule({ min, max }, name) {
 }
 
 /**
- * A goal's value on the first seed, or its outcome on all seeds if it has no value.
+ * A goal's outcome on all seeds, with its value on the first seed that has this outcome.
  * @param {Requirement | undefined} requirement
  */
 function resultCell(requirement) {
   const runs = requirement?.runs ?? [];
-  const [outcome] = runs.find(([own]) => own !== "yes") ?? runs[0] ?? ["undecided"];
+  const [outcome, value] = runs.find(([own]) => own !== "yes") ?? runs[0] ?? ["undecided"];
   const [symbol, word] = OUTCOMES[outcome];
-  return element("td", { className: outcome }, element("b", { role: "img", ariaLabel: word }, symbol), ` ${runs[0]?.[1] ?? word}`);
+  return element("td", { className: outcome }, element("b", { role: "img", ariaLabel: word }, symbol), ` ${value ?? word}`);
 }
 
 /**
@@ -79,7 +79,7 @@ class Challenge extends HTMLElement {
     this.replaceChildren(this.#goals, actions, this.#status, this.#outcome, this.#hints, this.#rules());
     this.#link.value = this.getAttribute("link") ?? "";
     this.#reset();
-    if (this.hasAttribute("replay") && !this.#isDraft) this.#grade(false);
+    if (this.hasAttribute("replay") && !this.#isDraft) this.#grade(history.state?.attempt === this.getAttribute("solution"));
   }
 
   disconnectedCallback() {
@@ -89,11 +89,20 @@ class Challenge extends HTMLElement {
   /** @type {(name: string, before: string | null, value: string | null) => void} */
   attributeChangedCallback(name, before, value) {
     if (!this.hasChildNodes() || before === value) return;
-    if (name === "solution") this.#reset();
+    if (name === "solution") this.#change(value ?? "");
     else if (name === "labels") this.#drawGoals();
     else if (name === "values") this.#drawValues();
     else if (name === "rules") this.#drawRules();
     else this.#link.value = value ?? "";
+  }
+
+  /**
+   * The history entry remembers the reader's own attempt, which a reload cannot tell from a link.
+   * @param {string} attempt
+   */
+  #change(attempt) {
+    history.replaceState({ ...history.state, attempt }, "");
+    this.#reset();
   }
 
   /** True while an author edits the challenge. */
@@ -185,7 +194,7 @@ class Challenge extends HTMLElement {
     });
     const heading = element("tr", {}, element("td"), ...["Before", "After"].map((name) => element("th", { scope: "col" }, name)));
     const rows = after.map((one, index) => element("tr", {}, element("th", { scope: "row" }, this.#label(one.name)), resultCell(before[index]), resultCell(one)));
-    const table = element("table", {}, element("caption", {}, "The values are those of seed 1."), heading, ...rows);
+    const table = element("table", {}, element("caption", {}, "A missed goal has the value of the first seed that misses it, and any other that of seed 1."), heading, ...rows);
     const onward = { className: "onward", href: this.getAttribute("next") ?? new URL("./labs/", import.meta.url).href };
     this.#outcome.append(element("section", { className: "result", ariaLabel: "Result" }, table,
       element("p", {}, this.#scenario.challenge.explanation ?? ""),
@@ -214,8 +223,10 @@ class Challenge extends HTMLElement {
     /** @type {Record<string, { text: string, isFailing: boolean } | undefined> | null} */
     const values = JSON.parse(this.getAttribute("values") ?? "null");
     for (const cell of this.#goals.querySelectorAll("data")) {
-      cell.textContent = values?.[cell.value]?.text ?? "";
-      cell.classList.toggle("no", values?.[cell.value]?.isFailing ?? false);
+      // Beside a grade that another seed has decided, this run's value would contradict the mark.
+      const value = values?.[cell.value], isMissed = cell.parentElement?.querySelector("b.no");
+      cell.textContent = isMissed && !value?.isFailing ? "" : (value?.text ?? "");
+      cell.classList.toggle("no", value?.isFailing ?? false);
     }
   }
 

@@ -381,6 +381,8 @@ export interface ObjectiveResult {
   sample: Sample | null;
   /** Another seed on which the SLO fails, if this run meets it. */
   failing_seed: number | null;
+  /** The value of its metric on that seed. For a verdict, that is the count of violations. */
+  failing_value: number | null;
 }
 
 /** Time span during which a fault is active. */

@@ -55,8 +55,8 @@ async function answer(event) {
     // A copy has no address, so a script keeps the query that it was requested with.
     if (here) return new Response(here.body, here);
     // The address bar shows a lab's own page even if that was never loaded. The first page opens the same link.
-    const query = request.mode === "navigate" && /\/labs\/[^/]+\/(\?lab=.*)/.exec(request.url)?.[1];
-    if (query) return Response.redirect(self.registration.scope + query);
+    const [, lab, query = ""] = (request.mode === "navigate" && /\/labs\/([^/?#]+)\/(?:index\.html)?(?:\?([^#]*))?(?:#|$)/.exec(request.url)) || [];
+    if (lab) return Response.redirect(`${self.registration.scope}?${/(^|&)lab=/.test(query) ? query : `lab=${lab}&${query}`}`);
     throw error;
   }
 }

@@ -255,7 +255,8 @@ class SystemImport extends Analysis {
     const summary = entries.length
       ? `${coverage} The model matches the traces at ${matching} of ${counted(entries.length, "entry point")}.`
       : "There are no traces to compare the model with.";
-    const open = button("Open the model", () => this.choose(scenario), "primary");
+    const title = this.#files[0][0].split("/")[0].replace(/(?<=.)(\.[a-z]+)+$/i, "");
+    const open = button("Open the model", () => this.choose(JSON.stringify({ ...JSON.parse(scenario), title })), "primary");
     this.result.replaceChildren(
       element("h3", {}, "Fit report"),
       element("p", {}, `${summary} Opening it replaces the current design; Undo brings that back.`),

@@ -47,7 +47,7 @@ export function readElement(element, home) {
  */
 function hiddenParts(element) {
   const parts = element.getAttribute("hide")?.split(/[\s,]+/).filter(Boolean);
-  return parts?.every((part) => PARTS.includes(part)) ? parts : undefined;
+  return parts?.every((part) => PARTS.includes(part)) ? parts.filter((part) => part !== "sentence" || !element.getAttribute("caption")) : undefined;
 }
 
 /**

@@ -26,7 +26,7 @@ export function reservedHeight({ height, phoneHeight, maxHeight = Infinity, hide
   const single = (isNarrow ? 710 : 630) + (view === "both" && width < 670 ? 220 : 0);
   const question = hasStep && width < 700 ? 70 : 0;
   /** @type {Record<string, number>} */
-  const saved = { title: 40 + question, timeline: 120, sentence: designs ? 60 : 40 };
+  const saved = { title: 24 + question, timeline: 120, sentence: designs ? 60 : 40 };
   const extra = extraHeights[isNarrow ? 1 : 0] * (designs ? rows : 1);
   const natural = hide.reduce((sum, part) => sum - (saved[part] ?? 0), designs ? race : single) + question + extra;
   return Math.min((isNarrow ? phoneHeight : undefined) ?? height ?? natural, maxHeight);

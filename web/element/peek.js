@@ -53,7 +53,7 @@ function topLevel(text) {
 export function peek(text) {
   const all = topLevel(text);
   const number = (/** @type {string} */ key) => Number(all[key]) || undefined;
-  const layout = { height: number("height"), phoneHeight: number("phone_height"), maxHeight: number("max_height"), designs: number("compare"), hide: all.hide?.match(/[a-z]+/g) ?? [], view: all.view, hasStep: /\bin-step\b/.test(all.screen ?? "") };
+  const layout = { height: number("height"), phoneHeight: number("phone_height"), maxHeight: number("max_height"), designs: number("compare"), hide: all.hide?.match(/[a-z]+/g)?.filter((part) => part !== "sentence" || !all.caption) ?? [], view: all.view, hasStep: /\bin-step\b/.test(all.screen ?? "") };
   return { keys: Object.keys(all), lab: all.lab, e: all.e, src: all.src, title: all.title, steps: all.steps, poster: all.poster, layout };
 }
 

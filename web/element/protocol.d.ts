@@ -44,7 +44,8 @@ export interface Config {
   layout?: Layout;
   /** Only for the `embed.js` of an older release, which has no `layout`. */
   height?: number;
-  steps: boolean;
+  /** With `"lesson"`, the steps are those of the page, and no quiz. */
+  steps: boolean | "lesson";
   theme: string;
 }
 

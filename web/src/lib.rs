@@ -43,6 +43,7 @@ use share::incomplete_link::{IncompleteLink, IncompleteLinkProps};
 /// `import` loads optional scripts.
 pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Function>) {
     install_panic_hook();
+    ui::double_click::guard();
     browser::scripts::set_loader(import);
     let mount_point = browser::document().get_element_by_id("app");
     let mount_point = mount_point.unwrap_or_else(browser::root);

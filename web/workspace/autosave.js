@@ -6,7 +6,7 @@ import { commit, newVersion, prune } from "./versions.js";
 
 /** @import { Content, Version } from "./versions.js" */
 
-/** @typedef {{ opening: number, version: string | null, checkpoints: number, isEditing: boolean, isTrying: boolean, content: Content }} Design */
+/** @typedef {{ opening: number, paste: number, version: string | null, checkpoints: number, isEditing: boolean, isTrying: boolean, content: Content }} Design */
 
 /** Edits within this time share a version. */
 const VERSION_MS = 60_000;
@@ -24,8 +24,8 @@ const MIN_DELETION = 10;
 export const opened = new Map();
 
 /**
- * The latest version of each scenario that this tab has opened, by the page's number for it.
- * @type {Map<number, Version>}
+ * The latest version of each design that this tab has opened or pasted, by the page's numbers for it.
+ * @type {Map<string, Version>}
  */
 const latest = new Map();
 
@@ -73,6 +73,8 @@ export class Autosave extends HTMLElement {
   /** @type {Version | undefined} */
   #deleted;
   #checkpoints = 0;
+  /** The key of `version` in `latest`. */
+  #key = "";
   /** iOS discards a hidden tab without `beforeunload`, so hiding is the last chance to write. */
   #retry = () => unsaved.size && this.#save();
 
@@ -110,11 +112,14 @@ export class Autosave extends HTMLElement {
   }
 
   /** @param {Design} design */
-  #update({ opening, version, checkpoints, isEditing, content }) {
-    const last = latest.get(opening) ?? opened.get(version ?? "");
+  #update({ opening, paste, version, checkpoints, isEditing, content }) {
+    const key = `${opening} ${paste}`;
+    if (paste && !latest.has(key)) this.#dropDraft();
+    this.#key = key;
+    const last = latest.get(key) ?? opened.get(version ?? "");
     const isSame = last?.scenario === content.scenario && last.text === content.text && last.draft === content.draft;
     this.version = isSame ? last : nextVersion(last, content, checkpoints !== this.#checkpoints);
-    latest.set(opening, this.version);
+    latest.set(key, this.version);
     if (!isSame) {
       this.#checkpoints = checkpoints;
       unsaved.set(this.version.id, this.version);
@@ -122,7 +127,15 @@ export class Autosave extends HTMLElement {
     this.#save();
     this.dispatchEvent(new Event("save"));
     const { id } = this.version;
-    if (history.state?.id !== id || history.state.isEditing !== isEditing) history.replaceState({ id, isEditing }, "");
+    if (history.state?.id !== id || history.state.isEditing !== isEditing) history.replaceState({ ...history.state, id, isEditing }, "");
+  }
+
+  /** The draft of a design that a paste has replaced was the start of that paste. */
+  #dropDraft() {
+    if (!this.version || this.version.draft === null) return;
+    const restored = nextVersion(this.version, { ...this.version, draft: null }, false);
+    latest.set(this.#key, restored);
+    unsaved.set(restored.id, restored);
   }
 
   /** @type {(id: string, isDeleted: boolean) => void} */

@@ -303,3 +303,15 @@ workload: { users: { loop: open, to: api, rate: 200/s, mix: { requests: [checkou
     let [crash, hang, _]: [u32; 3] = shares.collect::<Vec<_>>().try_into().expect(row);
     assert!(crash.abs_diff(70) <= 3 && hang.abs_diff(60) <= 3, "{row}");
 }
+
+#[test]
+fn a_released_report_is_a_baseline() {
+    let file =
+        |name| format!("{}/../tests/e2e/released/3ba8683/{name}", env!("CARGO_MANIFEST_DIR"));
+    let (design, baseline) = (file("design.yaml"), file("report.json"));
+    let gate =
+        |set| netsplit(&["report", &design, "--fixes", "0", "--baseline", &baseline, "--set", set]);
+    let same = gate("nodes.api.replicas=2");
+    assert_eq!(same.exit_code, 0, "{}", same.stdout);
+    assert_eq!(gate("nodes.api.replicas=1").exit_code, 1);
+}

@@ -253,6 +253,8 @@ pub struct ObjectiveResult {
     pub sample: Option<Sample>,
     /// Another seed on which the SLO fails, if this run meets it.
     pub failing_seed: Option<u32>,
+    /// The value of its metric on that seed. For a verdict, that is the count of violations.
+    pub failing_value: Option<f64>,
 }
 
 /// The measured requests of one or more runs, against one SLO.
@@ -276,7 +278,14 @@ impl Sample {
 impl ObjectiveResult {
     /// A result without a sample.
     pub fn new(want: impl Into<String>, holds: CheckOutcome, says: String) -> Self {
-        Self { want: want.into(), holds, says, sample: None, failing_seed: None }
+        Self {
+            want: want.into(),
+            holds,
+            says,
+            sample: None,
+            failing_seed: None,
+            failing_value: None,
+        }
     }
 
     /// True if the SLO fails on the run's own seed.

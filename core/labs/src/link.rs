@@ -28,7 +28,7 @@ use serde_json::Value;
 use crate::presets;
 pub use packed::{pack, unpack};
 pub use prefix::{LinkPrefix, take_baseline};
-use tracking::without_tracking;
+use tracking::as_sent;
 pub use view::{LONGEST_NAME, LONGEST_STATEMENT, UNRESERVED_VIEW_NAMES, is_view_name};
 
 /// A parsed shareable link: a scenario, a seed and view settings, plus any problems found.
@@ -90,7 +90,7 @@ impl Link {
         let query = if problems.is_empty() { query } else { "" };
         let (lab, original) = load_base_scenario(
             query_parameter(query, "lab").as_deref(),
-            without_tracking(fragment, &[]).trim_start_matches('#'),
+            as_sent(fragment, &[]).trim_start_matches('#'),
             find,
             &mut problems,
         );
@@ -294,7 +294,7 @@ fn size_issue(query: &str) -> Option<Issue> {
 
 /// The parameters of a query, without the tracking and boundary parameters that are not among `controls`.
 fn query_pairs(query: &str, controls: &[&str]) -> Vec<(String, String)> {
-    let query = without_tracking(query, controls);
+    let query = as_sent(query, controls);
     let pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes()).into_owned();
     let is_kept = |(name, value): &(String, String)| {
         !completeness::is_boundary(name, value) || controls.contains(&name.as_str())

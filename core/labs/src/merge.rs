@@ -26,9 +26,14 @@ pub fn merge(
     merge_with(Conflict::KeepFork, [base, fork, current], is_shared)
 }
 
-/// Repeats the changes from `before` to `after` on `design`, also where `design` has another value than `before`.
-pub fn carry(before: &Document, after: &Document, design: &Document) -> Merged {
-    merge_with(Conflict::Overwrite, [before, design, after], &|_| true)
+/// Repeats the changes from `before` to `after` on `design`, at each path that `is_carried` accepts, also where `design` has another value than `before`.
+pub fn carry(
+    before: &Document,
+    after: &Document,
+    design: &Document,
+    is_carried: &dyn Fn(&str) -> bool,
+) -> Merged {
+    merge_with(Conflict::Overwrite, [before, design, after], is_carried)
 }
 
 /// What happens to a changed value on which the fork and the base disagree.

@@ -10,7 +10,7 @@ mod search;
 pub use challenges::{challenge, challenges};
 pub use paths::{LEARNING_PATHS, LearningPath, learning_paths};
 pub use revisions::{Revision, revisions};
-pub use search::{QUESTIONS, search, search_with_keywords};
+pub use search::{QUESTIONS, search, search_challenges, search_with_keywords};
 
 use netsplit_base::params::{Issue, Issues, capitalize};
 use netsplit_scenario::scenario::Document;

@@ -46,6 +46,8 @@ pub struct View {
     pub cell: Option<String>,
     /// The proposed changes that its cells include, as `PATH=VALUE`.
     pub changes: Vec<String>,
+    /// The packed list of all proposed changes, with their texts.
+    pub proposed: Option<String>,
     /// True for a link from before the map of weak points, which never opens on it unasked. It is no parameter.
     pub predates_weak_points: bool,
     /// The time at which playback is paused.
@@ -133,6 +135,11 @@ impl EmbedPart {
     /// The inverse of [`Self::word`].
     pub fn named(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|part| part.word() == word)
+    }
+
+    /// False if the part stays although `hide` names it: a caption takes the place of the statement.
+    pub fn is_hidden_beside(self, caption: Option<&str>) -> bool {
+        self != Self::Sentence || caption.is_none()
     }
 
     /// The names of some parts, with a separator between them.
@@ -229,6 +236,7 @@ impl View {
             weak_points,
             cell: text("cell"),
             changes: value("changes").map_or_else(Vec::new, read_list),
+            proposed: text("proposed"),
             fix: text("fix"),
             subject: text("check").map_or_else(|| Subject::of(fault, example), Subject::Check),
             follow: value(FOLLOW).and_then(read_follow),
@@ -251,6 +259,7 @@ impl View {
                 .unwrap_or_default()
                 .split(',')
                 .filter_map(EmbedPart::named)
+                .filter(|part| part.is_hidden_beside(value("caption")))
                 .collect(),
             pictures: pictures.find(|choice| choice.word() == value("view")).unwrap_or_default(),
             theme: text("theme"),
@@ -286,6 +295,7 @@ impl View {
             ("figure", self.weak_points.map(|it| it.id().to_owned()).or(self.figure.clone())),
             ("cell", self.cell.clone()),
             ("changes", (!self.changes.is_empty()).then(|| write_list(&self.changes))),
+            ("proposed", self.proposed.clone()),
             ("tiles", tiles.as_deref().map(write_list)),
             ("tile", self.tile.clone()),
             ("controls", self.controls.as_deref().map(write_list)),

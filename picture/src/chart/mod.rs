@@ -24,6 +24,7 @@ use crate::typography::Face;
 
 pub use distribution::{cdf, curve, histogram};
 pub use frontier::frontier;
+pub use legend::{LegendEntry, titled};
 pub use map::{Map, map};
 pub(crate) use scale::YScale;
 pub use sweep::{Sweep, sweep};

@@ -41,7 +41,19 @@ impl ValueText {
         before: Option<&Summary>,
     ) -> (String, Self) {
         if let Some(metric) = tile.metric.as_ref().and_then(|id| summary.metric(id)) {
-            return (metric.name.clone(), Self::of(metric, before));
+            // A failed tile has the value of the seed on which it fails.
+            let slo = tile
+                .slo
+                .as_ref()
+                .filter(|_| tile.is_failed())
+                .and_then(|slo| summary.objectives.get(slo.index));
+            return match slo.and_then(|slo| Some((slo.failing_seed?, slo.failing_value))) {
+                Some((seed, value)) => (
+                    format!("{}, seed {seed}", metric.name),
+                    Self::changed(metric.unit, (value, false), None),
+                ),
+                None => (metric.name.clone(), Self::of(metric, before)),
+            };
         }
         let number = check.map_or("\u{2013}", Check::outcome).to_owned();
         let name = summary.verdict(&tile.subject).map_or(&tile.subject, |verdict| &verdict.name);

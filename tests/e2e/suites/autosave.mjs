@@ -11,6 +11,7 @@ const SAMPLE = JSON.parse(readFileSync(new URL("../released/2787c05/designs.json
 
 const WITH_SLIDER = JSON.parse(readFileSync(new URL("../released/638769a/designs.json", import.meta.url), "utf8"));
 const WITH_BEATS = JSON.parse(readFileSync(new URL("../released/71617aa/designs.json", import.meta.url), "utf8"));
+const WITH_CELLS = JSON.parse(readFileSync(new URL("../released/3ba8683/designs.json", import.meta.url), "utf8"));
 
 const designs = (page) => dialog(page).locator(".designs > li");
 
@@ -186,6 +187,12 @@ export const tests = {
     await page.evaluate(storeSample, WITH_BEATS);
     assert.equal(await reopen(page, 0), WITH_BEATS[0].text);
     await page.locator(".c-slo").nth(1).waitFor();
+  },
+
+  "a released design without an incident opens whole": async (world) => {
+    const page = await world.open();
+    await page.evaluate(storeSample, WITH_CELLS);
+    assert.equal(await reopen(page, 0), WITH_CELLS[0].text);
   },
 
   "designs of format 1 open, and are restored, renamed, duplicated and deleted": async (world) => {

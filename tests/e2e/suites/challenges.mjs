@@ -26,6 +26,15 @@ async function enter(page, name, value) {
 
 /** @type {Record<string, (world: import("../harness.mjs").World) => Promise<void>>} */
 export const tests = {
+  "the gallery's search finds a challenge, and keeps what was typed": async (world) => {
+    const page = await world.open();
+    await openGallery(page);
+    const search = dialog(page).getByRole("searchbox");
+    await search.fill("Retry Storm");
+    await dialog(page).locator('a[href*="lab=challenge-retry-storm"]').waitFor();
+    assert.equal(await search.inputValue(), "Retry Storm");
+  },
+
   "a phone keeps the goals in sight beside the last slider": async (world) => {
     const page = await world.open("?lab=challenge-retry-storm", { viewport: { width: 390, height: 640 } });
     const goals = page.getByRole("list", { name: "Goals" });
@@ -56,7 +65,9 @@ export const tests = {
     assert.deepEqual(await violations(page), []);
     await enter(page, "replicas", "5");
     await enter(page, "timeout", "200ms");
-    await check(page, "passed");
+    await page.waitForURL(/200ms/);
+    await page.reload();
+    await expectGrade(page, "passed");
     await shows(page.getByRole("row", { name: /Availability/ }), /✕ [\d.]+ %\s*✓ [\d.]+ %/);
     assert.deepEqual(await violations(page), []);
     const columns = await page.locator(".result").evaluate((result) => getComputedStyle(result).gridTemplateColumns);

@@ -133,6 +133,13 @@ async function everyLabFits(world) {
 everyLabFits.minutes = 8;
 
 export const tests = {
+  "hidden parts leave the caption and the link to the page": async (world) => {
+    const page = await world.open("?lab=start&embed=1&caption=Drag+it.&hide=title,sentence");
+    await page.getByText("Drag it.").waitFor();
+    await page.getByRole("link", { name: "Open in Netsplit" }).waitFor();
+    assert.ok(await page.getByRole("heading", { level: 1 }).isHidden());
+  },
+
   ...Object.fromEntries(scripts),
 
   [`every ${FULL || RELEASE ? "lab" : "third lab"} fits without scrolling`]: everyLabFits,

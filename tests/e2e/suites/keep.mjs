@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
 import { afterRun, alert, analyse, button, cells, dialog, dock, fromHeader, goToTry, openGallery, settled, showFigure, shows, slider, startEditing, violations } from "../page.mjs";
-import { SHOP, text, write } from "../workspace.mjs";
+import { SHOP, replaceText, text, write } from "../workspace.mjs";
 
 /** @import { Locator, Page } from "playwright-core" */
 /** @import { World } from "../harness.mjs" */
@@ -62,6 +62,38 @@ const outOfReach = (within) => within.evaluate((root) => {
 
 /** @type {Record<string, (world: World) => Promise<void>>} */
 export const tests = {
+  "a design that another is pasted over stays in My designs, and a file gives its name": async (world) => {
+    const page = await write(await world.open());
+    await stored(page);
+    await afterRun(page, () => replaceText(page, `title: Bank\n${TWO_FAILURES}`));
+    await stored(page);
+    await afterRun(page, () => page.evaluate((content) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([content], "back-office.yaml"));
+      document.body.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
+    }, TWO_FAILURES));
+    await stored(page);
+    await fromHeader(page, "My designs");
+    await shows(dialog(page), "back-office");
+    assert.deepEqual(await dialog(page).locator(".designs .do").allTextContents(), ["back-office", "Bank", "Shop"]);
+    await afterRun(page, () => dialog(page).getByRole("button", { name: "Shop", exact: true }).click());
+    assert.equal(await text(page), SHOP);
+  },
+
+  "a slow double click on Do it for me stays at the answer, whose step is then marked as done": async (world) => {
+    firefoxCannot("count clicks");
+    const page = await world.open("?lab=start&intro=0");
+    await button(page, "Next").click();
+    await button(page, "Do it for me").hover();
+    await afterRun(page, () => page.mouse.down().then(() => page.mouse.up()));
+    await button(page, "Next").hover();
+    await page.mouse.down({ clickCount: 2 });
+    await page.mouse.up({ clickCount: 2 });
+    await settled(page);
+    assert.equal(await page.locator(".step").getAttribute("data-step"), "1");
+    assert.equal(await page.locator("[data-try] .completed").count(), 1);
+  },
+
   "an experiment and a test slider are not saved, and Apply is": async (world) => {
     const page = await write(await world.open(), INCIDENTS);
     await button(page, "Done").click();

@@ -45,6 +45,9 @@ export const tests = {
       await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
       assert.equal(await state(page), "ready");
       assert.match(await page.title(), /^Quorum reads and writes/);
+      await page.goto(world.address("labs/bulkhead/"));
+      await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
+      assert.match(await page.title(), /^Bulkhead/);
       await page.goto(world.address("glossary/"));
       await page.getByRole("heading", { name: "Glossary" }).waitFor();
     } finally {

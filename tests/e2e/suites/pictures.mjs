@@ -31,7 +31,16 @@ export const tests = {
     const png = await saved(page, "PNG");
     assert.deepEqual([...png.bytes.subarray(1, 4)], [..."PNG"].map((letter) => letter.charCodeAt(0)));
     await dialog(page).getByLabel("Picture", { exact: true }).selectOption({ label });
-    assert.notEqual((await saved(page, "SVG")).name, svg.name);
+    const chart = await saved(page, "SVG");
+    assert.notEqual(chart.name, svg.name);
+    for (const words of [label, "success"]) assert.ok(chart.bytes.includes(`>${words}</text>`), words);
+  },
+
+  "a space-time diagram is offered once": async (world) => {
+    const page = await world.open("?lab=quorum&tab=space-time");
+    await page.locator(".detail svg.p-scene").first().waitFor();
+    await share(page, "Picture");
+    assert.equal(await dialog(page).getByRole("option", { name: /^Space-time/ }).count(), 1);
   },
 
   "the mechanism figure is saved as SVG and PNG, at the cursor": async (world) => {

@@ -24,7 +24,7 @@ export async function openStandalone(build, json) {
     document.head.append(Object.assign(document.createElement("style"), { textContent }));
     self.fetch = async (name) => new Response(files[String(name)], { status: String(name) in files ? 200 : 404 });
     await build.engine.init({ module_or_path: await WebAssembly.compile(await unpack(engine)) });
-    await openEmbed(build, { ...link, home: "", steps: true }, fail);
+    await openEmbed(build, { ...link, home: "", steps: "lesson" }, fail);
   } catch (error) {
     fail(error);
   }

@@ -1,16 +1,14 @@
 //! Hooks that connect the state to the worker, the keyboard and the root element.
 
-use std::cell::RefCell;
 use std::rc::Rc;
 
-use gloo_timers::callback::Timeout;
 use netsplit_formats::run_export::Format;
 use netsplit_session::editor::Edit;
-use netsplit_session::session::Response;
-use netsplit_session::session::message::{Message, Reading, RunQuery, RunRequest};
+use netsplit_session::session::message::{Message, RunQuery};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
+use super::connection::SharedPlayer;
 use super::shortcuts::{Command, KeyPress};
 use crate::browser::theme::Theme;
 use crate::browser::{self, address};
@@ -20,35 +18,27 @@ use crate::evidence::incidents::use_incident_costs;
 use crate::evidence::requests::{use_latency_breakdown, use_log, use_state_tables, use_time_range};
 use crate::evidence::time_range::zoom_factor;
 use crate::lesson::loading::InitialLink;
-use crate::playback::player::Player;
 use crate::playback::requests::{step_to_event, use_figure, use_frames, use_playing};
 use crate::share::address_bar::use_link;
-use crate::share::files;
 use crate::store::race::{RaceCommand, RaceSetup};
 use crate::store::{
     Action, Destination, Dialog, Dispatch, EntryContext, Environment, EvidenceAction, Preferences,
-    Section, State, StateHandle,
+    Request, Section, State, StateHandle,
 };
 use crate::ui::listener::use_listener;
-use crate::workers::session::{Report, SessionClient};
+use crate::workers::session::SessionClient;
 
-/// A drag rests after this many milliseconds without a move.
-const DRAG_REST_MS: u32 = 600;
-
-/// Subscribes to the simulation worker and installs the hooks that send it requests.
+/// Installs the hooks that ask the simulation worker for the details on screen.
 #[hook]
-pub(crate) fn use_session(state: &StateHandle, client: &SessionClient, is_visible: bool) {
-    let player = use_mut_ref(|| None::<Player>);
-    use_memo((), |()| {
-        let player = Rc::clone(&player);
-        let dispatch = state.dispatcher();
-        client.set_listener(Callback::from(move |report| {
-            route_report(report, &player, &dispatch);
-        }));
-    });
+pub(crate) fn use_session(
+    state: &StateHandle,
+    client: &SessionClient,
+    player: &SharedPlayer,
+    is_visible: bool,
+) {
+    let player = Rc::clone(player);
     use_link(state, client);
     use_figure(state, client);
-    use_runs(state, client);
     use_frames(state, client);
     use_log(state, client);
     use_time_range(state, client);
@@ -64,62 +54,6 @@ pub(crate) fn use_session(state: &StateHandle, client: &SessionClient, is_visibl
     };
     set_rendering(true);
     use_effect(move || set_rendering(false));
-}
-
-/// Routes exports to a download, and all other reports to the reducer. During playback, responses pass through the player.
-fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dispatch) {
-    match report {
-        Report::Failed(reason) => dispatch.dispatch(Action::WorkerFailed(reason)),
-        Report::Ran(result) => dispatch.dispatch(Action::Ran(result)),
-        Report::Response(response) => match (*response, &*player.borrow()) {
-            (Response::Written { format, text, .. }, _) => {
-                files::download_export(format, text, dispatch);
-            }
-            (response, Some(player)) => player.receive(response),
-            (response, None) => dispatch.dispatch(Action::Received(Box::new(response))),
-        },
-    }
-}
-
-/// Sends run requests and pending edits to the worker. They are sent during rendering, not in an effect, so that the worker and the page work in
-/// parallel.
-#[hook]
-fn use_runs(state: &StateHandle, client: &SessionClient) {
-    let last_requested = use_mut_ref(|| 0);
-    // Delay the first run until the first lesson step is applied, because the step may change the settings and the playback time.
-    let is_opening = state.runs.summary().is_none() && state.edits.is_busy();
-    let deferred_request = use_mut_ref(|| None);
-    let run = state.runs.newest_id();
-    if !is_opening && last_requested.replace(run) != run {
-        let (design, seed) = match state.comparison.pending_reference() {
-            Some(reference) => (&reference.design, reference.seed),
-            None => (state.design(), state.seed()),
-        };
-        let scenario = design.scenario();
-        let view = state.picture_at(state.playback.cursor());
-        deferred_request.replace(Some(Message::Run(RunRequest { run, scenario, seed, view })));
-    }
-    use_memo((run, is_opening, state.defers_run()), |&(.., is_deferred)| {
-        let client = client.clone();
-        let send = move || {
-            if let Some(request) = deferred_request.take() {
-                client.request(request);
-            }
-        };
-        if is_deferred {
-            return Some(Timeout::new(DRAG_REST_MS, send));
-        }
-        send();
-        None
-    });
-    let last_sent_edit = use_mut_ref(|| 0);
-    if last_sent_edit.replace(state.edits.sent_count()) != state.edits.sent_count() {
-        match (state.pending_edit_and_run(), state.edits.next_request(&state.settings)) {
-            (Some(request), _) => client.request(Message::Move(request)),
-            (None, Some(request)) => client.request(Message::Read(Reading::Edit(request))),
-            (None, None) => {}
-        }
-    }
 }
 
 /// Requests an export of the displayed run. The file is downloaded when the response arrives.
@@ -163,7 +97,7 @@ fn execute_shortcut(command: Command, state: &StateHandle, client: &SessionClien
         Command::Help => Action::ShowDialog(Some(Dialog::Help)),
         Command::Deselect => Action::Deselect,
         Command::Remove => match state.inspector.selection() {
-            Some(selection) if state.workspace.is_open() => {
+            Some(selection) if state.is_editing() => {
                 Action::Edit(Edit::Remove(selection.node_or_call().to_owned()))
             }
             _ => return,
@@ -218,10 +152,10 @@ pub(crate) fn use_root(state: &StateHandle, is_drawn: bool, has_long_run: bool) 
 }
 
 /// Builds the initial state from a link and the reader's preferences.
-pub(crate) fn initial_state(opening: InitialLink) -> State {
+pub(crate) fn initial_state(opening: InitialLink) -> (State, Vec<Request>) {
     let entry = EntryContext {
         is_home: address::is_home(),
-        embeds_steps: crate::embed::wants_steps(),
+        steps: crate::embed::wanted_steps(),
         step_replaces_settings: crate::embed::step_replaces_settings(),
     };
     let environment = Environment {

@@ -1,5 +1,6 @@
 //! The root component.
 
+mod connection;
 mod effects;
 mod header;
 mod help;
@@ -53,9 +54,13 @@ pub(crate) struct AppProps {
 /// Creates the store. It has no state of its own, so it renders once.
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
-    let dispatch = use_memo((), |()| Dispatch::new(effects::initial_state(props.opening.clone())));
+    let player = use_mut_ref(|| None);
+    let dispatch = use_memo((), |()| {
+        let start = effects::initial_state(props.opening.clone());
+        connection::connect(start, &props.opening.client, Rc::clone(&player))
+    });
     use_memo((), |()| publish_render_count((*dispatch).clone()));
-    html! { <Session dispatch={(*dispatch).clone()} client={props.opening.client.clone()} /> }
+    html! { <Session dispatch={(*dispatch).clone()} client={props.opening.client.clone()} player={Shared::new(player)} /> }
 }
 
 /// Defines `renderCount()`, with which browser tests count the renders of a frame.
@@ -68,23 +73,29 @@ fn publish_render_count(dispatch: Dispatch) {
 struct SessionProps {
     dispatch: Dispatch,
     client: SessionClient,
+    player: Shared<connection::SharedPlayer>,
+}
+
+#[derive(Properties, PartialEq)]
+struct PageProps {
+    dispatch: Dispatch,
+    client: SessionClient,
     /// Receives whether the page is on screen.
-    #[prop_or_default]
     on_visible: Callback<bool>,
 }
 
-/// Sends the worker's requests after every action and frame, before the page renders.
+/// Asks for the details on screen after every action and frame, before the page renders.
 #[component]
 fn Session(props: &SessionProps) -> Html {
     let is_visible = use_state_eq(|| false);
     let state = use_store(&props.dispatch, Follows::Frames);
-    effects::use_session(&state, &props.client, *is_visible);
+    effects::use_session(&state, &props.client, &props.player, *is_visible);
     let on_visible = use_callback(is_visible.setter(), |is_visible, setter| setter.set(is_visible));
     html! { <Page dispatch={props.dispatch.clone()} client={props.client.clone()} {on_visible} /> }
 }
 
 #[component]
-fn Page(props: &SessionProps) -> Html {
+fn Page(props: &PageProps) -> Html {
     let state = use_store(&props.dispatch, Follows::Actions);
     let client = props.client.clone();
     let is_embed = state.view.is_embed;
@@ -109,7 +120,7 @@ fn Page(props: &SessionProps) -> Html {
     use_embed(&state, height);
     prefetch::use_hint(&state, &client, is_visible && !state.race.is_active());
     use_default_curves(&state);
-    simple::race::use_race(&state, is_visible);
+    simple::race::statement::use_trade_off(&state, is_visible);
     simple::weak_points::survey::use_survey(&state, is_visible);
     use_path_controls(&state);
     crate::lesson::progress::use_progress(&state);
@@ -125,7 +136,7 @@ fn Page(props: &SessionProps) -> Html {
         requests::step_to_event(&dispatch.latest(), &client, forward);
     });
     let is_exploring = state.layout.section().is_some();
-    let is_editing = state.workspace.is_open() && !is_embed;
+    let is_editing = state.is_editing() && !is_embed;
     let slots = Slots {
         heading: heading(&state, &glossary),
         editor: is_editing.then(|| workspace::draw(&state)),
@@ -156,7 +167,7 @@ fn heading(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
         return embed::header_and_step(state);
     }
     challenge::draw(state).unwrap_or_else(|| {
-        if state.workspace.is_open() {
+        if state.is_editing() {
             workspace::heading(state)
         } else {
             simple::titled_step_card(state, glossary)

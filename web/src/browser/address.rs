@@ -2,7 +2,7 @@
 
 use netsplit_labs::link::Link;
 use netsplit_labs::link::completeness::check_complete;
-use netsplit_labs::link::tracking::without_tracking;
+use netsplit_labs::link::tracking::as_sent;
 use wasm_bindgen::JsValue;
 use web_sys::Location;
 
@@ -22,7 +22,7 @@ pub fn parts() -> (String, String) {
     }
     let location = window().location();
     let query = location_part(&location, Location::search);
-    let fragment = without_tracking(&location_part(&location, Location::hash), &[]);
+    let fragment = as_sent(&location_part(&location, Location::hash), &[]);
     // The home page's lab does not stand in for a design that a link has lost.
     let is_lab_page = current().starts_with(&format!("{}labs/", base()));
     let page_lab = browser::root().get_attribute("data-lab");
@@ -35,7 +35,7 @@ pub fn parts() -> (String, String) {
 
 /// Whether the URL is the site's home page, with no lab or other parameters.
 pub fn is_home() -> bool {
-    without_tracking(&current(), &[]).trim_end_matches("index.html") == base()
+    as_sent(&current(), &[]).trim_end_matches("index.html") == base()
 }
 
 /// True if the site is served from a loopback address, so that its links open on no other machine.

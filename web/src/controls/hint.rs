@@ -61,7 +61,7 @@ fn likely_changes(state: &State) -> Vec<EditCommand> {
     let active = state.sliders.active();
     let mut changes = active.map_or_else(Vec::new, |slider| {
         let is_in_panel = state.layout.section().is_some()
-            && state.shown_controls().iter().all(|control| control.name != slider.name);
+            && state.sliders().shown().iter().all(|control| control.name != slider.name);
         slider.likely_moves(if is_in_panel { PANEL_POSITIONS } else { STAGE_POSITIONS })
     });
     if let Some(Target::Control(control)) =
@@ -92,7 +92,7 @@ pub(crate) fn missing_points(
     let max_points = (CURVE_EVENT_BUDGET / state.runs.event_count().max(1)) as usize;
     let is_wanted = state.layout.has_acted() || state.sliders.active().is_some();
     let name = state.slider_in_use().filter(|_| is_wanted && max_points >= MIN_POINTS)?;
-    let controls = state.shown_controls();
+    let controls = state.sliders().shown();
     let control = controls.iter().find(|control| control.name == name)?;
     let (kind, scale) = coarse_scale(state.design(), control)?;
     let mut changes = Vec::new();

@@ -5,6 +5,7 @@ mod height;
 
 use netsplit_labs::view::EmbedPart;
 use netsplit_picture::embed_height::EmbedLayout;
+use netsplit_session::screen::lesson::Venue;
 use netsplit_session::session::StepScene;
 use netsplit_session::session::simple_view::question;
 use yew::prelude::*;
@@ -22,7 +23,7 @@ pub(crate) fn header_and_step(state: &StateHandle) -> Html {
     html! {
         <>
             { header(state) }
-            if !state.outline().tries.is_empty() && wants_steps() {
+            if !state.outline().tries.is_empty() && wanted_steps().is_some() {
                 { steps::draw(state, &Shared::default(), Html::default()) }
             } else if let Some(step) = state.settings.current_step().filter(|_| is_step_apt(state)) {
                 <p class="c-question">{ steps::setup_and_question(state, &step.says) }</p>
@@ -53,9 +54,10 @@ fn is_question_apt(state: &StateHandle) -> bool {
         && !state.race.is_active()
 }
 
-/// True if the hosting element asks for the story's steps.
-pub(crate) fn wants_steps() -> bool {
-    host::property("steps").is_some_and(|steps| steps.is_truthy())
+/// How the host asks for the story's steps: an element as a quiz, and a downloaded file as on the page.
+pub(crate) fn wanted_steps() -> Option<Venue> {
+    let steps = host::property("steps").filter(|steps| steps.is_truthy())?;
+    Some(if steps == "lesson" { Venue::Lesson } else { Venue::Quiz })
 }
 
 fn header(state: &StateHandle) -> Html {

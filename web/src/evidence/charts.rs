@@ -37,7 +37,7 @@ pub(super) fn CurveChart(props: &CurveChartProps) -> Html {
         <figure class="chart" data-chart={curve.id.clone()} ref={node_ref}>
             <figcaption class="hint">{ &curve.definition }</figcaption>
             if let Some(model) = &curve.expected {
-                <div class="legend"><span class="entry" title={model.says.clone()}>{ &model.name }</span></div>
+                <div class="legend"><span class="entry" data-line={model.name.clone()} title={model.says.clone()}>{ &model.name }</span></div>
             }
             if width > 0.0 { { scene::draw(chart::curve(curve, width, CURVE_HEIGHT), Vec::new()) } }
         </figure>
@@ -99,7 +99,7 @@ pub(crate) fn LargeChart(props: &LargeChartProps) -> Html {
             </div>
             <div class="legend">
                 { legend(chart, props.cursor, &hidden_lines) }
-                if let Some((name, _)) = dashed { <span class="entry"><i class="swatch dashed" />{ name }</span> }
+                if let Some((name, _)) = dashed { <span class="entry" data-line={name.to_string()}><i class="swatch dashed" />{ name }</span> }
                 <span class="actions">{ toggle("Log scale", &is_log_scale) }{ toggle("Table", &shows_table) }{ chart_links(props, chart) }</span>
             </div>
         </figure>
@@ -147,7 +147,7 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
             hidden.set(next);
         };
         html! {
-            <button key={index} type="button" class="entry" aria-pressed={is_visible.to_string()} onclick={toggle}>
+            <button key={index} type="button" class="entry" data-line={is_visible.then(|| chart.lines[index].name.clone())} data-index={index.to_string()} data-color={chart::color(chart, index).to_string()} aria-pressed={is_visible.to_string()} onclick={toggle}>
                 <i class={format!("swatch s{}", chart::color(chart, index))} />{ &chart.lines[index].name }{ " " }<b>{ value }</b>
             </button>
         }

@@ -23,7 +23,7 @@ use netsplit_session::screen::target::{
 
 pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
     let design = state.design();
-    let on_stage = state.shown_controls();
+    let on_stage = state.sliders().shown();
     let pinned = PinnedSettings(on_stage.iter().map(|control| control.name.clone()).collect());
     let list = |controls: &[ControlState]| -> Html {
         let is_in_sight = |control: &ControlState| !is_sheet && pinned.0.contains(&control.name);
@@ -54,10 +54,10 @@ pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
             </section>
             <h2>{ "Design" }</h2>
             { parts(state).unwrap_or_default() }
-            if !state.workspace.is_open() && !state.offers_editing(is_sheet) { { edit_row(state, is_sheet) } }
+            if !state.is_editing() && !state.offers_editing(is_sheet) { { edit_row(state, is_sheet) } }
             <h2>{ "Run" }</h2>
             { faults(state).unwrap_or_default() }
-            if state.workspace.is_open() && !is_locked { <Outages design={design.clone()} dispatch={dispatch.clone()} /> }
+            if state.is_editing() && !is_locked { <Outages design={design.clone()} dispatch={dispatch.clone()} /> }
             <p class="item seed"><span>{ "Seed" }</span><b>{ state.seed() }</b>{ icon_button(Icon::Dice, "New seed", false, dispatch.callback(|_| Action::Seed(browser::new_seed()))) }</p>
         </ContextProvider<PinnedSettings>>
     }
@@ -90,7 +90,7 @@ fn setting(state: &StateHandle, control: &ControlState, is_in_sight: bool) -> Ht
         <div key={control.name.clone()} class="setting" data-setting={control.name.clone()}>
             { lock::disable_if_locked(original, &control.name, field) }
             <PinSetting name={control.name.clone()} label={control.label.clone()} dispatch={state.dispatcher()} />
-            if state.workspace.is_open() && original.locks().is_none() { { definition_editor(state, &control.name) } }
+            if state.is_editing() && original.locks().is_none() { { definition_editor(state, &control.name) } }
         </div>
     }
 }
@@ -139,7 +139,7 @@ fn parts(state: &StateHandle) -> Option<Html> {
     Some(rows::fold(
         "Nodes and calls",
         "",
-        state.workspace.is_open(),
+        state.is_editing(),
         nodes.chain(calls).map(row).collect(),
     ))
 }
@@ -164,9 +164,9 @@ fn inspector(state: &StateHandle) -> Option<Html> {
         let frame = state.runs.frame().cloned().unwrap_or_default();
         let state_tables = state.inspector.state_tables(&state.runs).cloned().unwrap_or_default();
         html! {
-            <Inspector selection={selection.clone()} summary={summary.clone()} {frame} {state_tables} editing={state.workspace.is_open()} design={state.design().clone()}
+            <Inspector selection={selection.clone()} summary={summary.clone()} {frame} {state_tables} editing={state.is_editing()} design={state.design().clone()}
                 original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()}>
-                if state.workspace.is_open() && !state.settings.is_challenge() && !selection.is_call() {
+                if state.is_editing() && !state.settings.is_challenge() && !selection.is_call() {
                     <ZonePicker design={state.design().clone()} node={selection.node_or_call().to_owned()} dispatch={state.dispatcher()} />
                 }
             </Inspector>

@@ -33,12 +33,12 @@ pub(crate) fn draw(state: &StateHandle) -> Option<Html> {
     })
 }
 
-/// The challenges of a learning path, for the gallery.
-pub(super) fn gallery_list(path: &LearningPath, dispatch: &Dispatch) -> Html {
+/// Challenges with their ids and titles, for the gallery.
+pub(super) fn gallery_list(challenges: &[(&str, &str)], dispatch: &Dispatch) -> Html {
     let item = |(id, title): &(&str, &str)| {
         html! { <li><a href={lab_url(id)} onclick={open_lab_on_click(id, dispatch)}>{ *title }{ progress::completion_mark(id) }</a></li> }
     };
-    html! { <><h4>{ "Challenges" }</h4><ol class="g-challenges">{ for path.challenges.iter().map(item) }</ol></> }
+    html! { <><h4>{ "Challenges" }</h4><ol class="g-challenges">{ for challenges.iter().map(item) }</ol></> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -2,7 +2,8 @@
 
 use js_sys::futures::spawn_local;
 use netsplit_labs::presets::{
-    GalleryEntry, LearningPath, QUESTIONS, family_title, learning_paths, search_with_keywords,
+    GalleryEntry, LearningPath, QUESTIONS, family_title, learning_paths, search_challenges,
+    search_with_keywords,
 };
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -39,7 +40,7 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
     let search = {
         let query = query.clone();
         Callback::from(move |event: InputEvent| {
-            query.set(crate::ui::input_value(&event).to_ascii_lowercase());
+            query.set(crate::ui::input_value(&event));
         })
     };
     html! {
@@ -120,8 +121,7 @@ fn use_lab_index() -> (UseStateHandle<IndexState>, Callback<MouseEvent>) {
 
 /// Ranked search results, or all labs by family if the query is empty.
 fn lab_listing(index: &loading::LabIndex, query: &str, props: &GalleryProps) -> Html {
-    // A search for "challenge" shows the whole gallery, because the challenges are listed in its learning paths.
-    if !query.trim().is_empty() && !query.trim().starts_with("chall") {
+    if !query.trim().is_empty() {
         return search_results(index, query, props);
     }
     let all_labs = index.labs.as_slice();
@@ -185,22 +185,25 @@ fn learning_path(path: &LearningPath, all_labs: &[GalleryEntry], props: &Gallery
         <div>
             <b>{ path.title }<small>{ format!("{completed_count} of {} done", ids.count()) }</small></b>
             <ol>{ for path.labs.iter().filter_map(step) }</ol>
-            { super::challenge::gallery_list(path, &props.dispatch) }
+            { super::challenge::gallery_list(path.challenges, &props.dispatch) }
         </div>
     }
 }
 
 fn search_results(index: &loading::LabIndex, query: &str, props: &GalleryProps) -> Html {
     let (matching_labs, is_approximate) = search_with_keywords(&index.labs, &index.keywords, query);
-    if matching_labs.is_empty() {
+    let challenges = search_challenges(query);
+    if matching_labs.is_empty() && challenges.is_empty() {
         return html! { <p class="nothing">{ "No lab matches your search." }</p> };
     }
+    let is_approximate = is_approximate && challenges.is_empty();
     html! {
         <>
             if is_approximate {
                 <p class="nothing">{ "No lab matches your search exactly. The labs below match words spelled similarly to your search terms." }</p>
             }
-            { lab_section("Results".to_owned(), matching_labs, props) }
+            if !matching_labs.is_empty() { { lab_section("Results".to_owned(), matching_labs, props) } }
+            if !challenges.is_empty() { <section class="family">{ super::challenge::gallery_list(&challenges, &props.dispatch) }</section> }
         </>
     }
 }

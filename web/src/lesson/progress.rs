@@ -71,6 +71,15 @@ pub(crate) fn last_step(lab: &str) -> Option<u32> {
     places().get(lab).map(|place| place.step)
 }
 
+/// The indices of the steps whose change the reader has made, in a lab with this many steps.
+pub(crate) fn done_steps(lab: &str, step_count: usize) -> Vec<u32> {
+    if is_complete(lab) {
+        (0..step_count as u32).collect()
+    } else {
+        places().remove(lab).unwrap_or_default().done
+    }
+}
+
 /// Records the step on screen. This happens during rendering, so that the learning path shows a completion in the same render.
 #[hook]
 pub(crate) fn use_progress(state: &State) {

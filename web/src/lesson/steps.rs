@@ -66,7 +66,7 @@ fn introduction_card(state: &StateHandle) -> Option<StepCard> {
         details: html! {
             <div class="step-details">
                 <button type="button" class="link" data-go="skip" aria-label="Skip the introduction" onclick={go_to_page(state, pages.len())}>{ "Skip" }</button>
-                { continue_button(state) }
+                <span class="step-links">{ continue_button(state) }</span>
             </div>
         },
     })
@@ -228,8 +228,7 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
     html! {
         <div class="step-details" key={number}>
             if !answer.is_empty() { { answer_control(state, answer, glossary) } }
-            { continue_button(state) }
-            <span class="step-links">{ for shows.iter().filter_map(link) }</span>
+            <span class="step-links">{ continue_button(state) }{ for shows.iter().filter_map(link) }</span>
         </div>
     }
 }
@@ -259,10 +258,11 @@ fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>
     let step = position.step;
     let seed = state.lesson.story_seed();
     let dispatch = state.dispatcher();
+    let is_own_question = state.shows_own_design() && step.step_index().is_none();
     let onclick = move |_: MouseEvent| {
         focus_after_render(".step .onward");
         dispatch.dispatch(Action::Seed(seed));
-        dispatch.dispatch(Action::Step(step));
+        dispatch.dispatch(if is_own_question { Action::ResetStep } else { Action::Step(step) });
     };
     html! { <button type="button" class={classes!("link", "restore", is_hidden.then_some("is-hidden"))} title="Restores the settings that the answer describes" {onclick}>{ label }</button> }
 }

@@ -24,7 +24,7 @@ pub(crate) fn menu(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: H
             <summary>{ heading }{ Icon::Down.draw() }</summary>
             <div>
                 <Kicker lab={state.settings.lab().map(str::to_owned)} family={story.family.clone()} is_complete={state.settings.lab().is_some_and(progress::is_complete)} dispatch={dispatch.clone()} />
-                <Notes outline={story.clone()} glossary={glossary.clone()} current={state.settings.step_index()} {dispatch} />
+                <Notes outline={story.clone()} glossary={glossary.clone()} current={state.settings.step_index()} done={state.settings.lab().map_or_default(|lab| progress::done_steps(lab, story.tries.len()))} {dispatch} />
             </div>
         </Popup>
     }
@@ -57,6 +57,8 @@ struct NotesProps {
     glossary: Shared<Vec<Term>>,
     /// The index of the current lesson step.
     current: Option<u32>,
+    /// The indices of the steps that are done.
+    done: Vec<u32>,
     dispatch: Dispatch,
 }
 
@@ -92,7 +94,7 @@ fn all_steps(props: &NotesProps) -> Html {
     let item = |(index, step): (u32, &LabStep)| {
         let onclick = props.dispatch.callback(move |_| Action::Step(Step::Try(index)));
         let aria_current = (props.current == Some(index)).then_some("step");
-        html! { <li><button type="button" data-try={index.to_string()} aria-current={aria_current} {onclick}>{ &step.says }</button></li> }
+        html! { <li><button type="button" data-try={index.to_string()} aria-current={aria_current} {onclick}>{ &step.says }if props.done.contains(&index) { <i class="completed" role="img" aria-label="done" /> }</button></li> }
     };
     html! { <ol aria-label="All steps">{ for (0..).zip(&props.outline.tries).map(item) }</ol> }
 }

@@ -35,7 +35,7 @@ mod tests {
         narration::add(&mut run.summary, &run.plan, &run.recording);
         let result =
             crate::workers::session::RunResult::new(1, run.summary.clone(), Frame::default());
-        let state = std::rc::Rc::new(state).reduce(Action::Ran(result));
+        let state = std::rc::Rc::new(state).reduce(Action::Ran(result)).0;
         latest_narration(state.outline(), &run.summary, cursor).unwrap().1
     }
 

@@ -9,7 +9,8 @@ use yew::prelude::*;
 
 use crate::browser::address;
 use crate::lesson::loading;
-use crate::store::{Action, DEBOUNCE_MS, HistoryMode, SavedContent, StateHandle};
+use crate::store::race::RaceCommand;
+use crate::store::{Action, DEBOUNCE_MS, HistoryMode, LinkedRuns, SavedContent, StateHandle};
 use crate::ui::listener::use_listener;
 use crate::workers::session::SessionClient;
 
@@ -22,7 +23,7 @@ pub(crate) fn use_link(state: &StateHandle, client: &SessionClient) {
     let can_wait = state.gesture().count > 0 && state.layout.dialog().is_none();
     let waits = can_wait && (state.edits.is_busy() || state.is_awaited());
     let is_dragging = state.settings.is_dragging();
-    use_memo((state.runs.newest_id(), state.linked_runs(), is_dragging, waits), |_| {
+    use_memo((state.runs.newest_id(), LinkedRuns::of(state), is_dragging, waits), |_| {
         let state = state.clone();
         let client = client.clone();
         let request_link = move || client.request(Message::Read(state.encode_request()));
@@ -53,9 +54,14 @@ pub(crate) fn use_address(state: &StateHandle) {
             address::push(visited);
         }
     });
-    // Leave the URL alone in an embed, which has no address bar, and on the home page until the user changes something.
+    // Leave the URL alone in an embed, which has no address bar, and on the home page while it is as it opens.
     let is_home = state.settings.step_index().is_none()
         && state.settings.lesson_position().prepared.as_ref() == Some(state.design());
+    use_effect_with(is_home && !state.view.is_embed, |is_home| {
+        if *is_home && !address::is_home() {
+            address::replace("");
+        }
+    });
     let keeps_failed_link = use_failed_link(state);
     let should_sync = !state.view.is_embed
         && !is_home
@@ -112,18 +118,24 @@ pub(crate) fn use_address(state: &StateHandle) {
 fn use_navigation(state: &StateHandle, debounce_timer: Rc<RefCell<Option<Timeout>>>) {
     // The entry outlasts a trial that the page's own button ends, and serves the next one.
     let has_cell_entry = use_memo(state.settings.origin().serial_number, |_| Cell::new(false));
-    use_memo(state.is_watching_cell() && !state.view.is_embed, |is_watching| {
-        if *is_watching && !has_cell_entry.replace(true) {
-            address::duplicate_entry();
-        }
-    });
+    use_memo(
+        state.settings.mode().watched_fault().is_some() && !state.view.is_embed,
+        |is_watching| {
+            if *is_watching && !has_cell_entry.replace(true) {
+                address::duplicate_entry();
+            }
+        },
+    );
     let latest_entry = use_mut_ref(|| Rc::clone(&has_cell_entry));
     latest_entry.replace(has_cell_entry);
     let dispatch = state.dispatcher();
     use_listener("popstate", move |_: &web_sys::Event| {
         // The pending view belongs to the entry that the user has left.
         debounce_timer.take();
-        if latest_entry.borrow().take() && dispatch.latest().is_watching_cell() {
+        if latest_entry.borrow().take()
+            && dispatch.latest().settings.mode().watched_fault().is_some()
+        {
+            dispatch.dispatch(Action::Race(RaceCommand::Stop));
             return dispatch.dispatch(Action::DiscardTrial);
         }
         let (query, fragment) = address::parts();

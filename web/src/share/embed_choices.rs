@@ -35,7 +35,7 @@ impl EmbedChoices {
     /// The embed of the screen.
     pub(super) fn view(&self, state: &State) -> View {
         let view = state.embedded_view();
-        let sliders = state.shown_controls().into_iter().map(|control| control.name).collect();
+        let sliders = state.sliders().shown().into_iter().map(|control| control.name).collect();
         let is_hidden = |part: &EmbedPart| self.omitted.contains(&Item::Part(*part));
         let numbers = numbers(state).into_iter().map(|(id, _)| id).collect();
         let mut tiles = self.remaining(numbers, Item::Number);
@@ -100,7 +100,7 @@ pub(super) fn Form(FormProps { state, choices }: &FormProps) -> Html {
     let group = |legend: &'static str, items: Vec<(Item, String)>| {
         html! { if !items.is_empty() { <fieldset class="share-keep"><legend>{ legend }</legend>{ for items.into_iter().map(checkbox) }</fieldset> } }
     };
-    let sliders = state.shown_controls().into_iter().map(|it| (Item::Slider(it.name), it.label));
+    let sliders = state.sliders().shown().into_iter().map(|it| (Item::Slider(it.name), it.label));
     let numbers = numbers(state).into_iter().map(|(id, name)| (Item::Number(id), name));
     let parts = EmbedPart::ALL.into_iter().map(|part| (Item::Part(part), label(part).to_owned()));
     let needs_poster = lab_with_poster(&choices.view(state), state).is_none();

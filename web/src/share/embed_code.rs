@@ -117,7 +117,7 @@ fn frame_height(view: &View, state: &State) -> usize {
 }
 
 fn slider_count(view: &View, state: &State) -> usize {
-    view.controls.as_ref().map_or_else(|| state.shown_controls().len(), Vec::len)
+    view.controls.as_ref().map_or_else(|| state.sliders().shown().len(), Vec::len)
 }
 
 /// The heights of an own design's embed in a text column and on a phone.

@@ -93,7 +93,8 @@ impl Choices {
     /// What a GIF plays; `None` if its time range is invalid.
     fn motion(&self, state: &State) -> Option<Motion> {
         let slider = state
-            .shown_controls()
+            .sliders()
+            .shown()
             .into_iter()
             .filter(is_slider)
             .find(|control| Some(&control.name) == self.slider.as_ref());
@@ -115,7 +116,7 @@ impl Choices {
             holds_link: self.holds_link,
             chart,
             options: PictureOptions {
-                controls: state.shown_controls(),
+                controls: state.sliders().shown(),
                 is_figure_alone: self.is_figure_alone,
                 is_dark: images::is_dark(state.layout.theme()),
                 motion,
@@ -217,7 +218,7 @@ fn switch(
 }
 
 fn gif_row(state: &State, choices: &UseStateHandle<Choices>, button: Html) -> Html {
-    let mut sliders = state.shown_controls();
+    let mut sliders = state.sliders().shown();
     sliders.retain(|control| is_slider(control) && !is_locked(state.design(), &control.name));
     let chosen =
         choices.slider.as_deref().filter(|name| sliders.iter().any(|slider| slider.name == *name));

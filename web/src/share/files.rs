@@ -91,7 +91,10 @@ impl Opener {
 
     fn open_scenario(&self, name: &str, text: &str, json: &str) {
         let text = Some(text.to_owned());
-        let ownership = Ownership { text, opens_workspace: self.opens_workspace, version: None };
+        // Only a file's name has an extension.
+        let stem = name.rsplit_once('.').map_or_default(|(stem, _)| stem.to_owned());
+        let ownership =
+            Ownership { text, name: stem, opens_workspace: self.opens_workspace, version: None };
         open_own_design(name, json, ownership, &self.dispatch);
     }
 

@@ -2,6 +2,7 @@
 
 use js_sys::{Array, Promise, Uint8Array, encode_uri_component};
 use netsplit_formats::picture_link::{png_with_link, svg_with_link};
+use netsplit_picture::chart::{LegendEntry, titled};
 use netsplit_picture::theme;
 use netsplit_worker::picture::Film;
 use wasm_bindgen::{JsCast, JsValue};
@@ -59,8 +60,8 @@ pub(super) fn is_dark(page_theme: Theme) -> bool {
 
 /// The charts that are open on the page.
 pub(crate) fn open_charts() -> Vec<Picture> {
-    /// Excludes the figures, which are drawn again for export.
-    const EXPORTABLE_SELECTOR: &str = ":is(.chart, .detail, .study) svg.p-scene";
+    /// Excludes the figures, which are drawn again for export, and the cursor's overlay.
+    const EXPORTABLE_SELECTOR: &str = ":is(.chart, .detail, .study) svg.p-scene:not([aria-hidden])";
     let Ok(list) = browser::document().query_selector_all(EXPORTABLE_SELECTOR) else {
         return Vec::new();
     };
@@ -90,13 +91,24 @@ impl Picture {
     /// Serializes the picture as SVG with embedded styles.
     pub(super) fn film(&self, is_dark: bool) -> Option<Film> {
         let text = XmlSerializer::new().ok()?.serialize_to_string(&self.svg_element).ok()?;
-        let (head, shapes) = text.split_once('>')?;
         let colours = if is_dark { theme::Theme::Dark } else { theme::Theme::Light };
-        let background = "<rect class=\"p-ground\" width=\"100%\" height=\"100%\"/>";
-        let style = theme::resolved(colours);
         let bounds = self.svg_element.get_bounding_client_rect();
-        let frames = vec![format!("{head}><style>{style}</style>{background}{shapes}")];
-        Some(Film { size: (bounds.width(), bounds.height()), frames, ..Film::default() })
+        let size = (bounds.width(), bounds.height());
+        let (svg, size) = titled(&text, size, &self.name, self.legend(), colours);
+        Some(Film { size, frames: vec![svg], ..Film::default() })
+    }
+
+    /// The visible lines of the chart's legend.
+    fn legend(&self) -> Vec<LegendEntry> {
+        let figure = self.svg_element.closest("figure").ok().flatten();
+        let entries = figure.and_then(|it| it.query_selector_all("[data-line]").ok());
+        let entry = |node: JsValue| {
+            let node: Element = node.dyn_into().ok()?;
+            let number = |name| node.get_attribute(name)?.parse().ok();
+            let series = number("data-index").zip(number("data-color"));
+            Some(LegendEntry { label: node.get_attribute("data-line")?, series })
+        };
+        entries.iter().flat_map(|list| Array::from(list)).filter_map(entry).collect()
     }
 }
 

@@ -32,9 +32,9 @@ use netsplit_session::screen::target::Target;
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
-        <Controls controls={state.shown_controls()} original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
+        <Controls controls={state.sliders().shown()} original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
             curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={curve_metrics(state)} race={RaceCurves::of(&state.race)} trigger={state.race.trigger().cloned()}
-            in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.addable_controls()}
+            in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.sliders().addable()}
             is_compact={state.settings.step_index().is_none() && !state.view.is_embed} names_checks={state.screen.scorecard.is_some()}
             load_limit={state.weak_points.shown().filter(|_| state.shows_weak_points()).and_then(|table| table.load_limit())}
             design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
@@ -197,7 +197,7 @@ fn Controls(props: &ControlsProps) -> Html {
 /// Fetches the controls of the parameters that the view names by path. Nothing is fetched during a drag, when the reducer updates their values.
 #[hook]
 pub(crate) fn use_path_controls(state: &StateHandle) {
-    let paths = state.extra_parameter_paths();
+    let paths = state.sliders().extra_parameter_paths();
     let should_fetch = !paths.is_empty() && !state.sliders.is_sliding(&state.settings);
     let state = state.clone();
     use_effect_with(should_fetch.then(|| (paths, state.design().clone())), move |request| {

@@ -16,7 +16,7 @@ use crate::ui::shared::Shared;
 pub(super) fn draw(state: &StateHandle) -> Html {
     let stage = state.stage();
     html! {
-        if !state.view.is_embed && !state.workspace.is_open() {
+        if !state.view.is_embed && !state.is_editing() {
             <FigureMenu names={state.figures.names().clone()} shown={stage.wanted_figure().to_owned()} weak_points={state.screen.weak_points}
                 prefers_diagram={stage.default_figure() == DIAGRAM} dispatch={state.dispatcher()} />
         }

@@ -113,7 +113,7 @@ pub(crate) fn titled_step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>
 /// Lists the errors for invalid settings, a truncated run, and unknown metrics in the link.
 fn error_list(state: &State) -> Html {
     // The workspace shows the issues beside their text.
-    let issues = state.issues().0.iter().filter(|_| !state.workspace.is_open());
+    let issues = state.issues().0.iter().filter(|_| !state.is_editing());
     let mut lines: Vec<_> = issues.map(issue_text).collect();
     if !lines.is_empty() {
         let heading = match state.runs.summary() {
@@ -123,7 +123,7 @@ fn error_list(state: &State) -> Html {
         lines.insert(0, heading.to_owned());
     }
     // An embed's attribute can set a hidden control, which has no field to show its error.
-    let shown_controls = state.shown_controls();
+    let shown_controls = state.sliders().shown();
     for entry in state.edits.field_inputs().iter() {
         if let Some(problem) = &entry.problem
             && state.view.is_embed

@@ -43,7 +43,7 @@ pub(super) fn draw(
         }
     };
     let columns = scorecard.tiles.iter().enumerate().map(column);
-    let adder = state.workspace.is_open().then(|| slos::add_button(state));
+    let adder = state.is_editing().then(|| slos::add_button(state));
     super::results::numbers(state, columns.chain(adder).collect())
 }
 
@@ -68,7 +68,7 @@ fn chip(state: &StateHandle, check: &Check<'_>, slo: &TileSlo, name: &str) -> Ht
     let title = check.says.to_owned();
     html! {
         <span class={classes!("c-slo", class)} {title}>
-            if state.workspace.is_open() {
+            if state.is_editing() {
                 { slos::editor(state, Some(slo.index), label, content) }
                 <button type="button" class="remove" aria-label={format!("Remove the SLO {}", check.name)} onclick={remove}>{ Icon::Close.draw() }</button>
             } else {

@@ -64,7 +64,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let named = named_faults(&runs, cursor, state.screen.scorecard.is_some());
     let title = plot.as_ref().map_or("", |plot| &plot.title);
     let time = state.clock_time();
-    let has_marks = state.layout.section().is_some() || state.workspace.is_open();
+    let has_marks = state.layout.section().is_some() || state.is_editing();
     let handles = has_marks.then(|| {
         let windows = active_faults(std::slice::from_ref(summary));
         fault_handles::draw(summary, &windows, &state.dispatcher())

@@ -70,9 +70,9 @@ pub enum Action {
     Change(Vec<(String, String)>),
     /// Tries the settings of a point of a study's chart, given as paths and values.
     TryPoint(Vec<(String, String)>),
-    /// Makes the design on the stage the author's design.
+    /// Saves what the trial on screen is about: a cell's fault, the ticked changes or the previewed settings.
     KeepTrial,
-    /// Returns to the author's design.
+    /// Ends the trial on screen.
     DiscardTrial,
     /// Sets the title of the author's design.
     Rename(String),
@@ -206,7 +206,6 @@ impl Action {
             Self::Reset
                 | Self::ResetStep
                 | Self::KeepTrial
-                | Self::WeakPoints(WeakPointAction::Apply)
                 | Self::Race(RaceCommand::Keep(_) | RaceCommand::Apply(_))
         ) || matches!(self, Self::Undo) && !can_redo
     }

@@ -4,8 +4,10 @@ use netsplit_session::editor::Edit;
 use netsplit_session::screen::target::preparation_edit;
 use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 
+use super::mode::Activity;
+use super::race::{Opening, RaceCommand};
+use super::settings::Settings;
 use super::target::has_settings;
-use super::trial::{Intent, Surface};
 use super::{Ownership, Topic};
 use crate::ui::shared::Shared;
 use netsplit_session::screen::lesson::Step;
@@ -14,11 +16,17 @@ use netsplit_session::screen::lesson::Step;
 #[derive(Debug)]
 pub(super) enum PendingChange {
     /// A change that the worker applies.
-    Amend(EditCommand, HistoryMode, Surface),
-    /// Repeats an edit that was made during a trial on the author's design.
-    Carry(EditCommand),
-    /// Ends the trial, and keeps it as an edit or discards it.
-    EndTrial(Intent),
+    Amend(EditCommand, HistoryMode, Layer),
+    /// Opens or closes the workspace.
+    Editor(bool),
+    /// Ends the innermost trial, if it is still of this kind.
+    Discard(std::mem::Discriminant<Activity>),
+    /// A command whose meaning depends on the changes before it.
+    Command(Command),
+    /// It waits until the sides have their designs.
+    Race(RaceCommand),
+    /// The reader worker builds the designs of a race.
+    Split(Opening),
     /// The typed text, with its JSON or its syntax error.
     Write(String, Result<String, String>),
     SetOwnership(Ownership),
@@ -45,6 +53,48 @@ pub(super) enum PendingChange {
     Study(Option<Topic>),
 }
 
+/// A command that does nothing once it is done, so that a double click is harmless.
+#[derive(Clone, Debug)]
+pub(super) enum Command {
+    /// Makes the change that the step asks for.
+    PerformStep,
+    /// Takes back the reader's changes on this screen.
+    Restart,
+    /// Saves what the innermost trial offers to keep.
+    KeepTrial,
+    /// Plays the incident of the cell with this id.
+    Watch(String),
+}
+
+/// The design that a change applies to.
+#[derive(Clone, Debug, Default)]
+pub(super) enum Layer {
+    /// The overlay of a trial, or else the author's design.
+    #[default]
+    Shown,
+    /// The overlay of a trial, which starts if there is none.
+    Preview,
+    /// The overlay of a new trial, with a cell's fault as JSON. It may need another seed to show its harm.
+    Cell { fault: String, seed: u32 },
+    /// The author's design, whatever is being tried on it. Every trial then ends.
+    Design { seed: Option<u32>, is_compared: bool },
+}
+
+impl Layer {
+    pub(super) const DESIGN: Self = Self::Design { seed: None, is_compared: false };
+
+    /// The design to change, and the seed of the result.
+    pub(super) fn run_in<'a>(&self, settings: &'a Settings) -> (&'a Shared<Design>, u32) {
+        match self {
+            Self::Shown | Self::Preview => (settings.design(), settings.seed()),
+            Self::Cell { seed, .. } => (settings.design(), *seed),
+            Self::Design { seed, .. } => {
+                (settings.authored(), seed.unwrap_or(settings.version().run.1))
+            }
+        }
+    }
+}
+
 /// How a change affects the undo history or the browser history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HistoryMode {
@@ -56,27 +106,29 @@ pub enum HistoryMode {
     Undoable,
 }
 
+impl HistoryMode {
+    pub(super) fn pushing_if(adds_entry: bool) -> Self {
+        if adds_entry { Self::Push } else { Self::Replace }
+    }
+}
+
 impl PendingChange {
-    /// One undo step.
-    pub(super) fn of(edit: EditCommand, surface: Surface) -> Self {
-        Self::Amend(edit, HistoryMode::Push, surface)
+    pub(super) fn of(edit: EditCommand) -> Self {
+        Self::on(Layer::Shown, edit)
+    }
+
+    pub(super) fn on(layer: Layer, edit: EditCommand) -> Self {
+        Self::Amend(edit, HistoryMode::Push, layer)
     }
 
     pub(super) fn open(source: Source, mode: HistoryMode) -> Self {
-        Self::Amend(EditCommand::Open(source), mode, Surface::Settings)
-    }
-
-    pub(super) fn set(name: String, text: String, is_dragging: bool, surface: Surface) -> Self {
-        let mode = if is_dragging { HistoryMode::Replace } else { HistoryMode::Push };
-        Self::Amend(EditCommand::Set(name, text), mode, surface)
+        Self::Amend(EditCommand::Open(source), mode, Layer::Shown)
     }
 
     /// The change that goes to a step and applies its settings. Only a step with settings needs the worker.
     pub(super) fn go_to_step(step: Step, design: &Design) -> Self {
         match step {
-            Step::Try(index) if has_settings(design, step) => {
-                Self::of(EditCommand::Try(index), Surface::Stage)
-            }
+            Step::Try(index) if has_settings(design, step) => Self::of(EditCommand::Try(index)),
             _ => Self::Step(step),
         }
     }
@@ -89,13 +141,21 @@ impl PendingChange {
         {
             return Self::Prepare(step, step_design.into(), intention);
         }
-        Self::of(EditCommand::Try(index), Surface::Stage)
+        Self::of(EditCommand::Try(index))
     }
 
     /// True if this change would be lost when the user fixes an invalid draft in the text editor.
     pub(super) fn conflicts_with_draft(&self) -> bool {
         !self.opens_scenario()
-            && matches!(self, Self::Amend(..) | Self::Reset | Self::Step(_) | Self::Approach(_))
+            && matches!(
+                self,
+                Self::Amend(..)
+                    | Self::Command(_)
+                    | Self::Race(_)
+                    | Self::Reset
+                    | Self::Step(_)
+                    | Self::Approach(_)
+            )
     }
 
     pub(super) fn opens_scenario(&self) -> bool {
@@ -110,8 +170,8 @@ impl PendingChange {
         }
     }
 
-    pub(super) fn surface(&self) -> Surface {
-        if let Self::Amend(.., surface) = self { *surface } else { Surface::Settings }
+    pub(super) fn layer(&self) -> Layer {
+        if let Self::Amend(.., layer) = self { layer.clone() } else { Layer::Shown }
     }
 
     /// Name of the gesture that this change belongs to.
@@ -143,8 +203,8 @@ impl NodeRename {
 
     /// A queued change with the new key; `None` if it names no node.
     pub(super) fn applied_to(&self, change: &PendingChange) -> Option<PendingChange> {
-        let PendingChange::Amend(command, mode, surface) = change else { return None };
-        Some(PendingChange::Amend(self.in_command(command.clone()), *mode, *surface))
+        let PendingChange::Amend(command, mode, layer) = change else { return None };
+        Some(PendingChange::Amend(self.in_command(command.clone()), *mode, layer.clone()))
     }
 
     fn in_command(&self, mut intention: EditCommand) -> EditCommand {

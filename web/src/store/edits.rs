@@ -2,6 +2,7 @@
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_session::editor::Edit;
+use netsplit_session::race::split::Pair;
 use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 use netsplit_session::session::{EditRequest, side_effects};
 
@@ -9,9 +10,10 @@ use super::change::{NodeRename, PendingChange};
 use super::comparison::PendingReference;
 use super::message::{
     ComparisonMessage, Effects, ErrorsMessage, InspectorMessage, LayoutMessage, LessonMessage,
-    Message, RunsMessage, SettingsMessage, SlidersMessage, StudiesMessage, WorkspaceMessage,
-    effects,
+    Message, RaceMessage, RunsMessage, SettingsMessage, SlidersMessage, StudiesMessage,
+    WorkspaceMessage, effects,
 };
+use super::race::{Race, Seeded};
 use super::settings::{EditInput, Settings};
 use super::{FaultList, LoadError};
 use crate::ui::shared::Shared;
@@ -40,8 +42,6 @@ impl FieldInput {
 pub(crate) struct PendingEdits {
     /// The queued changes. The worker is processing the change at the front.
     queue: Vec<Shared<PendingChange>>,
-    /// Number of changes sent to the worker.
-    sent_count: u32,
     /// Field values that are pending or were rejected.
     field_inputs: Shared<Vec<FieldInput>>,
 }
@@ -55,6 +55,8 @@ pub(super) enum EditsMessage {
     Advance,
     /// The worker's response to the change in flight.
     Amended(EditResult),
+    /// The reader worker's response to the split in flight.
+    Paired(Result<Pair, String>),
     ClearInputs,
 }
 
@@ -63,7 +65,12 @@ impl PendingEdits {
         Self { field_inputs: Shared::default(), ..self.clone() }
     }
 
-    pub(super) fn update(&mut self, message: EditsMessage, settings: &Settings) -> Effects {
+    pub(super) fn update(
+        &mut self,
+        message: EditsMessage,
+        settings: &Settings,
+        race: &Race,
+    ) -> Effects {
         match message {
             EditsMessage::Enqueue(change) => {
                 if let [_, .., last_change] = self.queue.as_slice()
@@ -74,12 +81,12 @@ impl PendingEdits {
                 }
                 self.queue.push(Shared::new(change));
                 if self.queue.len() == 1 {
-                    return self.start_next_change(settings);
+                    return self.start_next_change(settings, race);
                 }
                 self.sync_inputs();
             }
             EditsMessage::Prepend(change) => self.queue.insert(0, Shared::new(change)),
-            EditsMessage::Advance => return self.start_next_change(settings),
+            EditsMessage::Advance => return self.start_next_change(settings, race),
             EditsMessage::Amended(_) if self.queue.is_empty() => {}
             EditsMessage::Amended(amended) => {
                 let change = self.queue.remove(0);
@@ -87,12 +94,20 @@ impl PendingEdits {
                 effects.push(EditsMessage::Advance.into());
                 return effects;
             }
+            EditsMessage::Paired(pair) => {
+                let change = self.queue.remove(0);
+                if let PendingChange::Split(opening) = &*change {
+                    let mut effects = opening.open(pair, settings);
+                    effects.push(EditsMessage::Advance.into());
+                    return effects;
+                }
+            }
             EditsMessage::ClearInputs => self.field_inputs = Shared::default(),
         }
         Effects::new()
     }
 
-    fn start_next_change(&mut self, settings: &Settings) -> Effects {
+    fn start_next_change(&mut self, settings: &Settings, race: &Race) -> Effects {
         self.sync_inputs();
         let Some(change) = self.queue.first() else {
             return vec![Message::Adopt];
@@ -102,19 +117,18 @@ impl PendingEdits {
                 WorkspaceMessage::DraftBlocksChange.into()
             }
             PendingChange::Amend(..)
-            | PendingChange::Carry(_)
             | PendingChange::Approach(_)
             | PendingChange::Resume(_)
             | PendingChange::CompareWith(_)
             | PendingChange::Prepare(..)
-            | PendingChange::Write(_, Ok(_)) => {
-                self.sent_count += 1;
-                return Effects::new();
-            }
+            | PendingChange::Split(_)
+            | PendingChange::Write(_, Ok(_)) => return Effects::new(),
             PendingChange::Seed(_) if FaultList::of(settings.design()).depends_on_seed() => {
-                self.sent_count += 1;
                 return Effects::new();
             }
+            PendingChange::Race(_) if !race.is_lined_up(settings) => return Effects::new(),
+            PendingChange::Race(command) => RaceMessage::Command(command.clone()).into(),
+            PendingChange::Command(command) => Message::Command(command.clone()),
             PendingChange::Write(text, Err(error)) => {
                 SettingsMessage::Write(text.clone(), Err(Issue::whole(error).into())).into()
             }
@@ -122,10 +136,12 @@ impl PendingEdits {
                 SettingsMessage::SetOwnership(ownership.clone()).into()
             }
             PendingChange::LeftOut(notes) => ErrorsMessage::AboutInput(notes.clone()).into(),
-            PendingChange::EndTrial(intent) => SettingsMessage::EndTrial(*intent).into(),
+            PendingChange::Editor(is_open) => SettingsMessage::Editor(*is_open).into(),
+            PendingChange::Discard(kind) => SettingsMessage::Discard(*kind).into(),
             PendingChange::EndGesture => SettingsMessage::EndGesture.into(),
-            PendingChange::Seed(seed) => {
-                SettingsMessage::Replace(settings.design().clone(), *seed).into()
+            PendingChange::Seed(seed) => reseeded(settings.design().clone(), *seed).into(),
+            PendingChange::Reset if settings.page().is_some() => {
+                LessonMessage::EnterDefault(settings.lesson_position().step).into()
             }
             PendingChange::Reset => SettingsMessage::Reset.into(),
             PendingChange::Rerun => RunsMessage::Start.into(),
@@ -152,10 +168,9 @@ impl PendingEdits {
                 let problems = issues.0.into_iter().map(|issue| issue.problem);
                 effects![WorkspaceMessage::EditRefused(problems.collect())]
             }
-            (
-                PendingChange::Amend(intention, ..) | PendingChange::Carry(intention),
-                EditResult::Refused(issues),
-            ) => self.report_refusal(intention, &issues),
+            (PendingChange::Amend(intention, ..), EditResult::Refused(issues)) => {
+                self.report_refusal(intention, &issues)
+            }
             (PendingChange::Amend(_, mode, _), EditResult::Opened(link)) => {
                 vec![Message::Open(link, *mode)]
             }
@@ -164,11 +179,12 @@ impl PendingEdits {
                 if let Some((name, text)) = change.setting() {
                     effects.push(SlidersMessage::Assigned(name.to_owned(), text.to_owned()).into());
                 }
-                effects.extend(self.accept_change(change, amended));
+                effects.extend(self.accept_change(
+                    change,
+                    amended,
+                    change.layer().run_in(settings).1,
+                ));
                 effects
-            }
-            (PendingChange::Carry(_), EditResult::Changed(design)) => {
-                effects![SettingsMessage::Carried(design.into())]
             }
             (PendingChange::Write(text, _), EditResult::Changed(design)) => {
                 effects![SettingsMessage::Write(text.clone(), Ok(design.into()))]
@@ -177,10 +193,10 @@ impl PendingEdits {
                 effects![SettingsMessage::Write(text.clone(), Err(issues))]
             }
             (PendingChange::Seed(seed), EditResult::Changed(design)) => {
-                effects![SettingsMessage::Replace(design.into(), *seed)]
+                effects![reseeded(design.into(), *seed)]
             }
             (PendingChange::Seed(seed), _) => {
-                effects![SettingsMessage::Replace(settings.design().clone(), *seed)]
+                effects![reseeded(settings.design().clone(), *seed)]
             }
             (PendingChange::Approach(index), amended) => {
                 effects![EditsMessage::Prepend(PendingChange::after_approach(*index, amended))]
@@ -206,21 +222,21 @@ impl PendingEdits {
         }
     }
 
-    fn accept_change(&mut self, change: &PendingChange, amended: EditResult) -> Effects {
+    fn accept_change(&mut self, change: &PendingChange, amended: EditResult, seed: u32) -> Effects {
         let input = EditInput {
             control: change.setting().map(|(name, _)| name.to_owned()),
             gesture: change.gesture_name().map(str::to_owned),
-            surface: change.surface(),
+            layer: change.layer(),
         };
         match (amended, change) {
             (
                 EditResult::Edited { design, new, .. },
                 PendingChange::Amend(EditCommand::Edit(Edit::DeriveKey { node, .. }), ..),
-            ) => self.apply_rename(node, design.into(), new),
+            ) => self.apply_rename(node, (design.into(), seed), new),
             (EditResult::Edited { design, new, .. }, _) => {
                 let notes = side_effects(&design).to_vec();
                 let mut effects = effects![
-                    SettingsMessage::Edit(design.into(), input),
+                    SettingsMessage::Change((design.into(), seed), input),
                     WorkspaceMessage::Edited(notes)
                 ];
                 if new.is_some()
@@ -237,7 +253,7 @@ impl PendingEdits {
                 effects![LessonMessage::Enter(Step::Try(*index), design.into(), None)]
             }
             (EditResult::Changed(design), _) => {
-                effects![SettingsMessage::Edit(design.into(), input)]
+                effects![SettingsMessage::Change((design.into(), seed), input)]
             }
             (EditResult::Opened(_) | EditResult::Refused(_), _) => Effects::new(),
         }
@@ -245,12 +261,7 @@ impl PendingEdits {
 
     /// Records the key that a node derived from its first label, in the same undo step as the label. Also renames the node in the selection and in
     /// queued changes, because the click that ended the label edit may have queued a change with the old key.
-    fn apply_rename(
-        &mut self,
-        old: &str,
-        design: Shared<Design>,
-        new_key: Option<String>,
-    ) -> Effects {
+    fn apply_rename(&mut self, old: &str, run: Seeded, new_key: Option<String>) -> Effects {
         let Some(new) = new_key else { return Effects::new() };
         let rename = NodeRename { old: old.to_owned(), new };
         for change in &mut self.queue {
@@ -260,12 +271,12 @@ impl PendingEdits {
         }
         let input =
             EditInput { gesture: Some(format!("nodes.{old}.label")), ..EditInput::default() };
-        effects![SettingsMessage::Edit(design, input), InspectorMessage::Rename(rename)]
+        effects![SettingsMessage::Change(run, input), InspectorMessage::Rename(rename)]
     }
 
     /// Reports a rejected change in the view that requested it.
     fn report_refusal(&mut self, intention: &EditCommand, issues: &Issues) -> Effects {
-        if let Some(PendingChange::SetOwnership(_)) = self.in_flight() {
+        if let Some(PendingChange::SetOwnership(_)) = self.in_flight().map(|next| &**next) {
             self.queue.remove(0);
         }
 
@@ -308,17 +319,13 @@ impl PendingEdits {
         entries.push(FieldInput { name: name.to_owned(), text: text.to_owned(), problem });
     }
 
-    pub(crate) fn sent_count(&self) -> u32 {
-        self.sent_count
-    }
-
     pub(crate) fn field_inputs(&self) -> &Shared<Vec<FieldInput>> {
         &self.field_inputs
     }
 
-    /// The worker request for the first queued change. It must be sent whenever `PendingEdits::sent_count` increases.
+    /// The worker request for the first queued change.
     pub(crate) fn next_request(&self, settings: &Settings) -> Option<EditRequest> {
-        let change = self.in_flight()?;
+        let change = &**self.in_flight()?;
         let command = match change {
             PendingChange::Seed(_) => EditCommand::Change(Vec::new()),
             PendingChange::Write(_, Ok(json)) => EditCommand::Write(json.clone()),
@@ -326,25 +333,30 @@ impl PendingEdits {
                 EditCommand::Try(*index)
             }
             PendingChange::Amend(edit, ..)
-            | PendingChange::Carry(edit)
             | PendingChange::Prepare(_, _, edit)
             | PendingChange::CompareWith(edit) => edit.clone(),
             _ => return None,
         };
         let base = settings.story_base();
+        let (design, seed) = change.layer().run_in(settings);
         let designs = match (change, &command) {
             (PendingChange::Prepare(..) | PendingChange::CompareWith(_), _) => [base, base],
-            (PendingChange::Carry(_), _) => [settings.designs().authored(), settings.original()],
             (_, EditCommand::Try(_)) => [settings.design(), base],
-            _ => [settings.design(), settings.defaults()],
+            _ => [design, settings.defaults()],
         };
         let [scenario, original] = designs.map(Shared::scenario);
-        let seed = if let PendingChange::Seed(seed) = change { *seed } else { settings.seed() };
+        let seed = if let PendingChange::Seed(seed) = change { *seed } else { seed };
         Some(EditRequest { command, scenario, original, seed })
     }
 
-    pub(super) fn in_flight(&self) -> Option<&PendingChange> {
-        self.queue.first().map(|change| &**change)
+    /// The change that waits for a worker.
+    pub(super) fn in_flight(&self) -> Option<&Shared<PendingChange>> {
+        self.queue.first()
+    }
+
+    /// True if the queue waits for the sides of a race.
+    pub(super) fn awaits_lineup(&self) -> bool {
+        self.in_flight().is_some_and(|change| matches!(**change, PendingChange::Race(_)))
     }
 
     /// True while any change is queued.
@@ -364,4 +376,8 @@ impl PendingEdits {
             _ => None,
         })
     }
+}
+
+fn reseeded(design: Shared<Design>, seed: u32) -> SettingsMessage {
+    SettingsMessage::Change((design, seed), EditInput::default())
 }

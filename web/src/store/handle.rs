@@ -6,7 +6,7 @@ use std::rc::{Rc, Weak};
 
 use yew::prelude::*;
 
-use super::{Action, State};
+use super::{Action, Request, State};
 
 /// The changes of the state after which a component renders.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -20,6 +20,7 @@ struct Store {
     state: RefCell<Rc<State>>,
     subscribers: RefCell<Vec<Weak<(Follows, UseForceUpdateHandle)>>>,
     render_count: Cell<u32>,
+    send: Box<dyn Fn(Request, &Dispatch)>,
 }
 
 /// Sends actions to the reducer.
@@ -33,9 +34,21 @@ impl PartialEq for Dispatch {
 }
 
 impl Dispatch {
-    pub(crate) fn new(state: State) -> Self {
-        let state = Rc::new(state).into();
-        Self(Rc::new(Store { state, subscribers: RefCell::default(), render_count: Cell::new(0) }))
+    /// `send` passes a request to its worker, and the response to the reducer.
+    pub(crate) fn new(state: State, send: impl Fn(Request, &Self) + 'static) -> Self {
+        let (state, send) = (Rc::new(state).into(), Box::new(send));
+        Self(Rc::new(Store {
+            state,
+            subscribers: RefCell::default(),
+            render_count: Cell::new(0),
+            send,
+        }))
+    }
+
+    pub(crate) fn send(&self, requests: Vec<Request>) {
+        for request in requests {
+            (self.0.send)(request, self);
+        }
     }
 
     /// The number of times that any component has rendered the state.
@@ -51,9 +64,11 @@ impl Dispatch {
     pub(crate) fn dispatch(&self, action: Action) {
         let before = self.latest().state;
         let is_frame = action.is_frame();
-        let after = Rc::clone(&before).reduce(action);
+        let (after, requests) = Rc::clone(&before).reduce(action);
         let moves_only_cursor = is_frame && after.has_same_page(&before);
         self.0.state.replace(after);
+        // The workers start before the page renders.
+        self.send(requests);
         self.0.subscribers.borrow_mut().retain(|subscriber| subscriber.strong_count() > 0);
         let subscribers = self.0.subscribers.borrow().clone();
         for subscriber in subscribers.iter().filter_map(Weak::upgrade) {

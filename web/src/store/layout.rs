@@ -171,6 +171,11 @@ impl Layout {
 
     /// True if playback starts automatically. With Explore open, a scenario or a step begins as a still.
     pub(super) fn autoplays(&self) -> bool {
-        self.section().is_none() && !self.preferences.prefers_reduced_motion && self.may_autoplay
+        self.would_autoplay(false) && self.may_autoplay
+    }
+
+    /// True if a link of this screen, or its embed, would play in this browser.
+    pub(super) fn would_autoplay(&self, as_embed: bool) -> bool {
+        (as_embed || self.section().is_none()) && !self.preferences.prefers_reduced_motion
     }
 }

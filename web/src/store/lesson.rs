@@ -20,18 +20,17 @@ use super::position::LessonPosition;
 use super::runs::Runs;
 use super::settings::Settings;
 use super::target::has_settings;
-use super::trial::Surface;
-use super::{Playback, Section, Selection};
+use super::{HistoryMode, Playback, Section, Selection};
 use crate::ui::shared::Shared;
-use netsplit_session::screen::lesson::Step;
+use netsplit_session::screen::lesson::{Step, Venue};
 
 /// How the reader opened the scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct EntryContext {
     /// True on the home page, whose URL names no scenario.
     pub is_home: bool,
-    /// True in an embed that shows the story's steps.
-    pub embeds_steps: bool,
+    /// How an embed shows the story's steps, if it does.
+    pub steps: Option<Venue>,
     /// True if the link's `step` discards the link's other settings, as it does in an embed element that is configured by attributes.
     pub step_replaces_settings: bool,
 }
@@ -45,8 +44,8 @@ pub(crate) struct Lesson {
     linked_step: Option<Step>,
     /// The seed of the runs that the story describes.
     story_seed: u32,
-    /// True in an embed that shows the story's steps.
-    embeds_steps: bool,
+    /// How an embed shows the story's steps, if it does.
+    steps: Option<Venue>,
     /// True if the lab was opened as the home page.
     is_home: bool,
 }
@@ -79,13 +78,13 @@ impl Lesson {
             outline: linked_run(link).0.outline.clone().into(),
             linked_step: View::read(&link.view).step.map(|step| Step::Try(step.index)),
             story_seed: if link.lab.is_some() { DEFAULT_SEED } else { link.first.1 },
-            embeds_steps: false,
+            steps: None,
             is_home: false,
         }
     }
 
     pub(super) fn reopened(&self, link: &OpenedLink) -> Self {
-        Self { embeds_steps: self.embeds_steps, ..Self::for_link(link) }
+        Self { steps: self.steps, ..Self::for_link(link) }
     }
 
     pub(super) fn update(
@@ -98,17 +97,19 @@ impl Lesson {
     ) -> Effects {
         match message {
             LessonMessage::Begin(entry) => {
-                self.embeds_steps |= entry.embeds_steps;
+                self.steps = self.steps.or(entry.steps);
                 self.is_home = entry.is_home && settings.lab() == Some(DEFAULT_LAB);
                 let change = self.first_change(entry, settings, view);
                 Effects::from_iter(change.map(|change| EditsMessage::Prepend(change).into()))
             }
-            LessonMessage::Approach(step) => approach(step, settings.design(), view),
+            LessonMessage::Approach(step) => {
+                effects![EditsMessage::Enqueue(approach(step, settings.design(), view))]
+            }
             LessonMessage::Restart => match settings.lesson_position().step {
                 Step::Introduction(0) if self.is_home && !settings.is_saved() => {
-                    effects![EditsMessage::Enqueue(home_page(settings))]
+                    effects![EditsMessage::Prepend(home_page(settings))]
                 }
-                step => approach(step, settings.design(), view),
+                step => effects![EditsMessage::Prepend(approach(step, settings.design(), view))],
             },
             LessonMessage::Enter(step, design, goal) => {
                 let position =
@@ -127,7 +128,9 @@ impl Lesson {
                 self.enter_step(position, design.clone(), settings, view)
             }
             LessonMessage::EnterDefault(step) => match (settings.lesson_position().step, step) {
-                (Step::Introduction(from), Step::Introduction(to)) if from != to => {
+                (Step::Introduction(from), Step::Introduction(to))
+                    if from != to && settings.mode().trial().is_none() =>
+                {
                     effects![SettingsMessage::TurnPage(step)]
                 }
                 (_, Step::Page(_)) | (Step::Page(_), Step::Introduction(_)) => {
@@ -183,7 +186,7 @@ impl Lesson {
     ) -> Option<PendingChange> {
         if let Some(Step::Try(index)) = self.linked_step {
             return Some(if entry.step_replaces_settings && view.applied_step().is_some() {
-                PendingChange::of(EditCommand::Try(index), Surface::Stage)
+                PendingChange::of(EditCommand::Try(index))
             } else {
                 PendingChange::Resume(index)
             });
@@ -191,7 +194,7 @@ impl Lesson {
         // An empty introduction is skipped, unless the first step would discard a setting.
         let has_no_introduction =
             self.outline.claim.is_empty() && question(settings.design()).is_empty();
-        if entry.embeds_steps
+        if entry.steps == Some(Venue::Quiz)
             && has_no_introduction
             && !self.outline.tries.is_empty()
             && !settings.is_changed()
@@ -218,11 +221,8 @@ impl Lesson {
         let reference_edit =
             preparation_edit(&design, position.step).filter(|_| *design == *position.described);
         let opens_home = index.is_none() && position.prepared.is_some() && !settings.can_undo();
-        let mut effects = effects![if is_linked || opens_home {
-            SettingsMessage::OpenAtStep(position, design)
-        } else {
-            SettingsMessage::EnterStep(position, design)
-        }];
+        let history = HistoryMode::pushing_if(!is_linked && !opens_home);
+        let mut effects = effects![SettingsMessage::EnterStep(position, design, history)];
         effects.extend(reference_edit.map(|edit| ComparisonMessage::StepDone(edit).into()));
         // A step without settings restores the defaults. That change is not the step's subject, so do not compare with the previous run.
         if !is_linked && !view.is_embed && has_no_settings {
@@ -291,8 +291,8 @@ impl Lesson {
         self.is_home && settings.step_index().is_none()
     }
 
-    pub(super) fn embeds_steps(&self) -> bool {
-        self.embeds_steps
+    pub(super) fn is_quiz(&self) -> bool {
+        self.steps == Some(Venue::Quiz) && !self.outline.tries.is_empty()
     }
 
     /// True while the step that the link names is pending.
@@ -306,14 +306,14 @@ fn home_page(settings: &Settings) -> PendingChange {
     PendingChange::Prepare(Step::Introduction(0), settings.story_base().clone(), home_edit())
 }
 
-fn approach(step: Step, design: &Design, view: &View) -> Effects {
+fn approach(step: Step, design: &Design, view: &View) -> PendingChange {
     let is_click = || matches!(target_setting(design, step), Some((_, Target::Part(_))));
     let waits_for_user =
         if view.is_embed { view.allows_figure() && is_click() } else { has_settings(design, step) };
-    effects![EditsMessage::Enqueue(match step {
+    match step {
         Step::Try(index) if waits_for_user => PendingChange::Approach(index),
         _ => PendingChange::go_to_step(step, design),
-    })]
+    }
 }
 
 /// True for the run that `story.cues` describes: the scenario as its author wrote it, with the default seed.

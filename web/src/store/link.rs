@@ -4,6 +4,7 @@ use netsplit_labs::view::{View, ViewStep};
 use netsplit_replay::figures::weak_points::WeakPointFigure;
 use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
 use netsplit_scenario::scenario::{DIAGRAM, Tab};
+use netsplit_session::screen::statement::Statement;
 use netsplit_session::session::Design;
 use netsplit_session::session::has_part_slider;
 use netsplit_session::session::introduction::has_introduction;
@@ -12,6 +13,7 @@ use netsplit_session::session::simple_view::raised_part_sliders;
 
 use super::options::changed_controls;
 use super::race::Variant;
+use super::weak_points::Fixes;
 use super::{Section, State, Window};
 use crate::ui::shared::Shared;
 use netsplit_session::screen::lesson::{Lesson, Step};
@@ -41,237 +43,41 @@ pub(crate) fn linked_time(at: f64) -> f64 {
     (at * 1e6 - 1e-4).ceil() / 1e6
 }
 
-impl State {
-    /// The view, for the address bar and for links.
-    pub(crate) fn linked_view(&self) -> View {
-        self.view_for(false)
-    }
-
-    /// The same view as an embed.
-    pub(crate) fn embedded_view(&self) -> View {
-        self.view_for(true)
-    }
-
-    fn view_for(&self, is_embed: bool) -> View {
-        let Self { playback, panel, settings, .. } = self;
-        let shows_evidence = playback.seek_count() > 0 && panel.is_in_use();
-        // The workspace has no loop, whose still frame the recipient would get.
-        let needs_time = shows_evidence || self.workspace.is_open();
-        let at = self
-            .view
-            .at
-            .or(needs_time.then(|| playback.cursor()))
-            .filter(|_| !playback.is_playing());
-        let controls = self.listed_controls(is_embed);
-        let proof = panel.evidence().proof.as_ref();
-        let is_applied = settings.lab().is_some()
-            && settings.has_step_settings()
-            && controls.is_none()
-            && !is_embed
-            && (!self.race.is_active() || self.race.is_of_step());
-        let mut view = View {
-            step: self.place().step.step_index().map(|index| ViewStep { index, is_applied }),
-            hides_answer: has_changed_own_step(&self.place()),
-            intro: self.linked_page_number(is_embed),
-            subject: playback.linked_subject(&self.screen.subject),
-            figure: self.listed_figure(),
-            at: at.map(linked_time),
-            follow: at.and(self.view.follow),
-            tiles: self.listed_numbers(is_embed),
-            tile: self.linked_tile(),
-            controls,
-            chart: panel.linked_chart().filter(|_| panel.tab() == Tab::Charts).map(str::to_owned),
-            tab: Some(panel.tab()).filter(|tab| *tab != Tab::Charts),
-            // The evidence of an open check determines the time range.
-            stretch: match panel.evidence().window {
-                Window::Between(from, to) if proof.is_none() => Some((from, to)),
-                _ => None,
-            },
-            proof: proof.map(|check| check.id().to_owned()),
-            select: self.linked_selection(),
-            is_embed,
-            title: self.title().filter(|title| *title != self.heading()).map(str::to_owned),
-            ..self.view_of_runs()
-        };
-        self.add_weak_points(&mut view);
-        // The step opens its race again. An embed lists the sides, so that its host reserves their height.
-        if self.race.is_of_step() && !is_embed {
-            view = View { baseline: None, earlier: None, names: [None, None], ..view };
-        }
-        // The page shows every raised slider of a part, so a long link need not list it again.
-        if !is_embed && view.controls.is_some() && view.address().len() > LONG_QUERY {
-            let raised = raised_part_sliders(self.design());
-            let names = view.controls.get_or_insert_default();
-            names.retain(|name| raised.iter().all(|slider| slider.name != *name));
-        }
-        let has_panel = !is_embed && !self.view.is_embed;
-        // An embed shows a chart or a proof without a panel, and never the settings of the selected part.
-        let section = if has_panel {
-            self.layout.section()
-        } else {
-            Section::of(&View { select: None, ..view.clone() }, None)
-        };
-        if section != Section::of(&view, None) {
-            view.explore = Some(section.map_or("none", Section::word).to_owned());
-        }
-        // "Open in Netsplit" lifts the limits that an author has put on an embed.
-        if !self.view.is_embed {
-            let opened = &self.view;
-            view = View { from: opened.from, to: opened.to, pictures: opened.pictures, ..view };
-        }
-        view
-    }
-
-    /// An untested design opens on its map, so its link names any other figure. An embed names the map.
-    fn add_weak_points(&self, view: &mut View) {
-        let opens_on_map = self.screen.is_untested && !view.is_embed;
-        let Some(figure) = self.screen.weak_points else {
-            if opens_on_map && !self.race.is_active() {
-                view.figure = Some(self.stage().wanted_figure().to_owned());
-            }
-            return;
-        };
-        // A selected part would imply the diagram.
-        let is_implied = opens_on_map && figure == WeakPointFigure::Map && view.select.is_none();
-        (view.figure, view.weak_points) = (None, (!is_implied).then_some(figure));
-        (view.at, view.follow) = (None, None);
-        view.cell.clone_from(&self.view.cell);
-        view.changes.clone_from(&self.view.changes);
-    }
-
-    /// The tile that the reader chose, if it is still the selected one.
-    fn linked_tile(&self) -> Option<String> {
-        let selected = self.screen.scorecard.as_ref()?.selected.as_ref();
-        self.view.tile.clone().filter(|id| selected == Some(id))
-    }
-
-    /// The selected part, unless an edit, an undo or the linked side of a race lacks it.
-    fn linked_selection(&self) -> Option<String> {
-        let name = self.inspector.selection()?.name();
-        let (design, _) = self.linked_runs().main;
-        let exists = |end: &str| {
-            design.nodes.iter().any(|(node, _)| node == end)
-                || has_part_slider(&design, &PartSlider::new(PartSetting::Latency, end))
-        };
-        name.split("->").all(exists).then(|| name.to_owned())
-    }
-
-    /// The design, the seed and the run to compare with.
-    fn view_of_runs(&self) -> View {
-        let LinkedRuns { main: (design, seed), reference, .. } = self.linked_runs();
-        let prefix = (**self.address.link_prefix()).clone();
-        let mut view = View { design: prefix, seed: Some(seed), ..View::default() };
-        let encoded = self.address.encoded_reference().map(str::to_owned);
-        if let Some(sides) = self.linked_sides() {
-            view.names = sides.map(|side| Some(side.name).filter(|name| !name.is_empty()));
-            view.baseline = encoded;
-            view.fix = self.race.fix_statement().map(str::to_owned);
-        } else if reference.is_some_and(|run| *run.0 != *design || run.1 != seed) {
-            view.earlier = encoded.filter(|_| !self.hides_comparison());
-        }
-        view
-    }
-
-    /// The sides of the comparison; empty without one.
-    fn sides(&self) -> Vec<Side> {
-        let side = |variant: &Variant| {
-            let (design, seed) = variant.wanted.clone().ok()?;
-            Some(Side { name: variant.name.clone(), design, seed })
-        };
-        self.race.variants().iter().filter_map(side).collect()
-    }
-
-    /// A link holds two sides.
-    fn linked_sides(&self) -> Option<[Side; 2]> {
-        let mut sides = self.sides().into_iter();
-        Some([sides.next()?, sides.next()?])
-    }
-
-    pub(crate) fn linked_runs(&self) -> LinkedRuns {
-        let defaults = self.settings.defaults().clone();
-        match self.linked_sides() {
-            Some([first, second]) => LinkedRuns {
+impl LinkedRuns {
+    pub(crate) fn of(state: &State) -> Self {
+        let defaults = state.settings.defaults().clone();
+        match linked_sides(state) {
+            Some([first, second]) => Self {
                 defaults,
                 main: (second.design, second.seed),
                 reference: Some((first.design, first.seed)),
             },
-            None => LinkedRuns {
+            None => Self {
                 defaults,
-                main: (self.design().clone(), self.seed()),
-                reference: self
+                main: (state.design().clone(), state.seed()),
+                reference: state
                     .comparison
                     .reference_run()
                     .map(|run| (run.design.clone(), run.seed)),
             },
         }
     }
+}
 
-    /// The value of a link's `intro`. The question needs one only where the link could open the introduction instead.
-    fn linked_page_number(&self, is_embed: bool) -> Option<u32> {
-        let place = self.place();
-        let is_skipped = !is_embed
-            && self.layout.section().is_none()
-            && has_introduction(self.design())
-            && place.step == Step::Introduction(0)
-            && place.lab == Some(place.design)
-            && place.has_story_seed;
-        place.step.page_index().map(|index| index + 1).or(is_skipped.then_some(0))
+impl State {
+    /// The view, for the address bar and for links.
+    pub(crate) fn linked_view(&self) -> View {
+        view_for(self, false)
     }
 
-    /// The figure, unless the rest of the view implies it.
-    fn listed_figure(&self) -> Option<String> {
-        let stage = self.stage();
-        let implied =
-            if self.linked_selection().is_some() { DIAGRAM } else { stage.default_figure() };
-        (stage.wanted_figure() != implied).then(|| stage.wanted_figure().to_owned())
-    }
-
-    /// The names of the sliders, unless the recipient gets them by default.
-    fn listed_controls(&self, is_embed: bool) -> Option<Vec<String>> {
-        let names: Vec<_> = self.shown_controls().into_iter().map(|control| control.name).collect();
-        let step_controls = self.settings.step_controls(2, &self.view);
-        let changed = changed_controls(self.design());
-        let mut defaults = self.default_row(step_controls.iter().collect(), &changed, is_embed);
-        defaults.retain(|control| !self.race.is_of_step() || self.race.shares(&control.name));
-        // A block may have to spell out its lab, which then has other defaults.
-        let is_default = defaults.iter().map(|control| &control.name).eq(&names)
-            && (!is_embed || self.is_plain_lab());
-        let is_limited_embed = self.view.is_embed && names.is_empty();
-        (!is_default && !is_limited_embed).then_some(names)
-    }
-
-    /// The ids of the numbers, unless the recipient gets them by default.
-    fn listed_numbers(&self, is_embed: bool) -> Option<Vec<String>> {
-        self.runs.summary()?;
-        let is_default = if self.screen.scorecard.is_some() {
-            // The link of an edited lab may open as that lab, which has other numbers.
-            self.settings.lab().is_none()
-        } else if self.race.is_of_step() {
-            let topics = self.place().topics();
-            !is_embed
-                && (self.settings.has_step_settings()
-                    || self.screen.numbers.iter().all(|id| topics.contains(id)))
-        } else {
-            (!is_embed && !self.race.is_active() || self.is_plain_lab())
-                && self.wanted_key().is_none_or(|key| key.brief.metrics == self.preferred_metrics())
-        };
-        // The numbers of a race are chosen from its first results.
-        ((self.view.tiles.is_some() || !is_default) && !self.race.is_starting())
-            .then(|| self.screen.numbers.clone())
-    }
-
-    /// True for a lab or a page of its introduction as it opens.
-    fn is_plain_lab(&self) -> bool {
-        self.settings.lab().is_some()
-            && self.settings.shows_default_run(&self.runs)
-            && self.settings.step_index().is_none()
-            && !self.race.is_active()
-            && self.comparison_run().is_none()
+    /// The same view as an embed.
+    pub(crate) fn embedded_view(&self) -> View {
+        view_for(self, true)
     }
 
     /// False until the worker has encoded the latest change. Until then, the screen's view has an older design.
     pub(crate) fn is_link_current(&self) -> bool {
-        self.address.encodes(self.runs.newest_id(), &self.linked_runs())
+        self.address.encodes(self.runs.newest_id(), &LinkedRuns::of(self))
             && self.comparison.pending_reference().is_none()
             && !self.edits.is_busy()
             && self.race.is_lined_up(&self.settings)
@@ -285,13 +91,214 @@ impl State {
     }
 
     pub(crate) fn link_request(&self) -> LinkedDesigns {
-        let LinkedRuns { main, reference, .. } = self.linked_runs();
+        let LinkedRuns { main, reference, .. } = LinkedRuns::of(self);
         LinkedDesigns {
             scenario: main.0.scenario(),
             baseline: reference.map(|(design, seed)| (design.scenario(), seed)),
             ..self.settings.link_request()
         }
     }
+}
+
+fn view_for(state: &State, is_embed: bool) -> View {
+    let State { playback, panel, settings, .. } = state;
+    let shows_evidence = playback.seek_count() > 0 && panel.is_in_use();
+    // The workspace has no loop, whose still frame the recipient would get.
+    // An embed has no Explore to keep it still.
+    let is_stopped =
+        state.screen.statement != Statement::Pending && state.layout.would_autoplay(is_embed);
+    let needs_time = shows_evidence || state.is_editing() || is_stopped;
+    let at =
+        state.view.at.or(needs_time.then(|| playback.cursor())).filter(|_| !playback.is_playing());
+    let controls = listed_controls(state, is_embed);
+    let proof = panel.evidence().proof.as_ref();
+    let is_applied = settings.lab().is_some()
+        && settings.has_step_settings()
+        && controls.is_none()
+        && !is_embed
+        && (!state.race.is_active() || state.race.is_of_step());
+    let mut view = View {
+        step: state.place().step.step_index().map(|index| ViewStep { index, is_applied }),
+        hides_answer: has_changed_own_step(&state.place()),
+        intro: linked_page_number(state, is_embed),
+        subject: playback.linked_subject(&state.screen.subject),
+        figure: listed_figure(state),
+        at: at.map(linked_time),
+        follow: at.and(state.view.follow),
+        tiles: listed_numbers(state, is_embed),
+        tile: linked_tile(state),
+        controls,
+        chart: panel.linked_chart().filter(|_| panel.tab() == Tab::Charts).map(str::to_owned),
+        tab: Some(panel.tab()).filter(|tab| *tab != Tab::Charts),
+        // The evidence of an open check determines the time range.
+        stretch: match panel.evidence().window {
+            Window::Between(from, to) if proof.is_none() => Some((from, to)),
+            _ => None,
+        },
+        proof: proof.map(|check| check.id().to_owned()),
+        select: linked_selection(state),
+        is_embed,
+        title: state.title().filter(|title| *title != state.heading()).map(str::to_owned),
+        ..view_of_runs(state)
+    };
+    add_weak_points(state, &mut view);
+    // The step opens its race again. An embed lists the sides, so that its host reserves their height.
+    if state.race.is_of_step() && !is_embed {
+        view = View { baseline: None, earlier: None, names: [None, None], ..view };
+    }
+    // The page shows every raised slider of a part, so a long link need not list it again.
+    if !is_embed && view.controls.is_some() && view.address().len() > LONG_QUERY {
+        let raised = raised_part_sliders(state.design());
+        let names = view.controls.get_or_insert_default();
+        names.retain(|name| raised.iter().all(|slider| slider.name != *name));
+    }
+    let has_panel = !is_embed && !state.view.is_embed;
+    // An embed shows a chart or a proof without a panel, and never the settings of the selected part.
+    let section = if has_panel {
+        state.layout.section()
+    } else {
+        Section::of(&View { select: None, ..view.clone() }, None)
+    };
+    if section != Section::of(&view, None) {
+        view.explore = Some(section.map_or("none", Section::word).to_owned());
+    }
+    // "Open in Netsplit" lifts the limits that an author has put on an embed.
+    if !state.view.is_embed {
+        let opened = &state.view;
+        view = View { from: opened.from, to: opened.to, pictures: opened.pictures, ..view };
+    }
+    view
+}
+
+/// An untested design opens on its map, so its link names any other figure. An embed names the map.
+fn add_weak_points(state: &State, view: &mut View) {
+    let opens_on_map = state.screen.is_untested && !view.is_embed;
+    let Some(figure) = state.screen.weak_points else {
+        if opens_on_map && !state.race.is_active() {
+            view.figure = Some(state.stage().wanted_figure().to_owned());
+        }
+        return;
+    };
+    // A selected part would imply the diagram.
+    let is_implied = opens_on_map && figure == WeakPointFigure::Map && view.select.is_none();
+    (view.figure, view.weak_points) = (None, (!is_implied).then_some(figure));
+    (view.at, view.follow) = (None, None);
+    view.cell.clone_from(&state.view.cell);
+    view.changes.clone_from(&state.view.changes);
+    view.proposed =
+        state.settings.mode().fixes().filter(|_| !view.is_embed).and_then(Fixes::packed);
+}
+
+/// The tile that the reader chose, if it is still the selected one.
+fn linked_tile(state: &State) -> Option<String> {
+    let selected = state.screen.scorecard.as_ref()?.selected.as_ref();
+    state.view.tile.clone().filter(|id| selected == Some(id))
+}
+
+/// The selected part, unless an edit, an undo or the linked side of a race lacks it.
+fn linked_selection(state: &State) -> Option<String> {
+    let name = state.inspector.selection()?.name();
+    let (design, _) = LinkedRuns::of(state).main;
+    let exists = |end: &str| {
+        design.nodes.iter().any(|(node, _)| node == end)
+            || has_part_slider(&design, &PartSlider::new(PartSetting::Latency, end))
+    };
+    name.split("->").all(exists).then(|| name.to_owned())
+}
+
+/// The design, the seed and the run to compare with.
+fn view_of_runs(state: &State) -> View {
+    let LinkedRuns { main: (design, seed), reference, .. } = LinkedRuns::of(state);
+    let prefix = (**state.address.link_prefix()).clone();
+    let mut view = View { design: prefix, seed: Some(seed), ..View::default() };
+    let encoded = state.address.encoded_reference().map(str::to_owned);
+    if let Some(sides) = linked_sides(state) {
+        view.names = sides.map(|side| Some(side.name).filter(|name| !name.is_empty()));
+        view.baseline = encoded;
+        view.fix = state.race.fix_statement().map(str::to_owned);
+    } else if reference.is_some_and(|run| *run.0 != *design || run.1 != seed) {
+        view.earlier = encoded.filter(|_| !state.hides_comparison());
+    }
+    view
+}
+
+/// The sides of the comparison; empty without one.
+fn sides(state: &State) -> Vec<Side> {
+    let side = |variant: &Variant| {
+        let (design, seed) = variant.wanted.clone().ok()?;
+        Some(Side { name: variant.name.clone(), design, seed })
+    };
+    state.race.variants().iter().filter_map(side).collect()
+}
+
+/// A link holds two sides.
+fn linked_sides(state: &State) -> Option<[Side; 2]> {
+    let mut sides = sides(state).into_iter();
+    Some([sides.next()?, sides.next()?])
+}
+
+/// The value of a link's `intro`. The question needs one only where the link could open the introduction instead.
+fn linked_page_number(state: &State, is_embed: bool) -> Option<u32> {
+    let place = state.place();
+    let is_skipped = !is_embed
+        && state.layout.section().is_none()
+        && has_introduction(state.design())
+        && place.step == Step::Introduction(0)
+        && place.lab == Some(place.design)
+        && place.has_story_seed;
+    place.step.page_index().map(|index| index + 1).or(is_skipped.then_some(0))
+}
+
+/// The figure, unless the rest of the view implies it.
+fn listed_figure(state: &State) -> Option<String> {
+    let stage = state.stage();
+    let implied = if linked_selection(state).is_some() { DIAGRAM } else { stage.default_figure() };
+    (stage.wanted_figure() != implied).then(|| stage.wanted_figure().to_owned())
+}
+
+/// The names of the sliders, unless the recipient gets them by default.
+fn listed_controls(state: &State, is_embed: bool) -> Option<Vec<String>> {
+    let row = state.sliders();
+    let names: Vec<_> = row.shown().into_iter().map(|control| control.name).collect();
+    let step_controls = state.settings.step_controls(2, &state.view);
+    let changed = changed_controls(state.design());
+    let mut defaults = row.default_row(step_controls.iter().collect(), &changed, is_embed);
+    defaults.retain(|control| !state.race.is_of_step() || state.race.shares(&control.name));
+    // A block may have to spell out its lab, which then has other defaults. Only the home page has its own.
+    let is_default = defaults.iter().map(|control| &control.name).eq(&names)
+        && (!is_embed || is_plain_lab(state))
+        && !state.lesson.is_home(&state.settings);
+    let is_limited_embed = state.view.is_embed && names.is_empty();
+    (!is_default && !is_limited_embed).then_some(names)
+}
+
+/// The ids of the numbers, unless the recipient gets them by default.
+fn listed_numbers(state: &State, is_embed: bool) -> Option<Vec<String>> {
+    state.runs.summary()?;
+    let is_default = if state.screen.scorecard.is_some() {
+        // The link of an edited lab may open as that lab, which has other numbers.
+        state.settings.lab().is_none()
+    } else if state.race.is_of_step() {
+        let topics = state.place().topics();
+        !is_embed
+            && (state.settings.has_step_settings()
+                || state.screen.numbers.iter().all(|id| topics.contains(id)))
+    } else {
+        (!is_embed && !state.race.is_active() || is_plain_lab(state))
+            && state.wanted_key().is_none_or(|key| key.brief.metrics == state.preferred_metrics())
+    };
+    // The numbers of a race are chosen from its first results.
+    ((state.view.tiles.is_some() || !is_default) && !state.race.is_starting())
+        .then(|| state.screen.numbers.clone())
+}
+
+/// True for a lab or a page of its introduction as it opens.
+fn is_plain_lab(state: &State) -> bool {
+    state.settings.lab().is_some()
+        && state.settings.shows_default_run(&state.runs)
+        && state.settings.step_index().is_none()
+        && !state.race.is_active()
+        && state.comparison_run().is_none()
 }
 
 /// True if the run of an own story's step is neither the one that it describes nor the one that it starts with.

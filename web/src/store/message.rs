@@ -43,6 +43,8 @@ macro_rules! recipients {
             Open(Box<OpenedLink>, HistoryMode),
             /// Puts the latest finding on screen, if it is the one that the screen needs.
             Adopt,
+            /// Executes a command that has reached the front of the queue of changes.
+            Command(super::change::Command),
             $($feature($message),)+
         }
 
@@ -75,4 +77,14 @@ recipients! {
     View(ViewMessage),
     WeakPoints(WeakPointsMessage),
     Workspace(WorkspaceMessage),
+}
+
+impl Message {
+    /// Puts a queued change before those that were queued after its command.
+    pub(super) fn urgent(self) -> Self {
+        match self {
+            Self::Edits(EditsMessage::Enqueue(change)) => EditsMessage::Prepend(change).into(),
+            other => other,
+        }
+    }
 }

@@ -1,7 +1,7 @@
 //! The state of the page. It stores scenarios as text and leaves parsing to the worker.
 //!
 //! The state is divided into features, each a type with private fields. A feature changes only in its `update` function, which takes a message and the
-//! other features that it reads, and returns messages for other features. `router` turns an [`Action`] into messages and delivers them. `queries`,
+//! other features that it reads, and returns messages for other features. `routes` turns an [`Action`] into messages, `router` delivers them, and `requests` says what the workers must do. `queries`,
 //! `screen`, `stage` and `link` are read-only, and combine several features for the views.
 
 pub mod action;
@@ -22,6 +22,7 @@ mod layout;
 mod lesson;
 mod link;
 mod message;
+pub(crate) mod mode;
 mod opening;
 mod options;
 mod panel;
@@ -30,7 +31,10 @@ mod playback;
 mod position;
 mod queries;
 pub mod race;
+mod requests;
+mod responses;
 mod router;
+mod routes;
 mod runs;
 mod saved;
 mod screen;
@@ -42,7 +46,7 @@ pub mod source;
 mod stage;
 pub mod study;
 mod target;
-mod trial;
+mod version;
 mod view;
 pub mod weak_points;
 mod workspace;
@@ -60,10 +64,11 @@ pub use inspector::{DockAction, Selection};
 pub(crate) use layout::Preferences;
 pub use layout::{Dialog, Section};
 pub(crate) use lesson::EntryContext;
-pub(crate) use link::linked_time;
+pub(crate) use link::{LinkedRuns, linked_time};
 pub(crate) use opening::Environment;
 pub(crate) use panel::STATE_TIMELINES;
 pub use playback::Playback;
+pub(crate) use requests::Request;
 pub(crate) use saved::SavedContent;
 pub use sliders::ActiveSlider;
 pub use source::{Ownership, SourceText};

@@ -21,6 +21,7 @@ use super::message::{
 use super::panel::Panel;
 use super::pins::Pins;
 use super::race::{Race, RaceSetup};
+use super::requests::{self, Request};
 use super::runs::Runs;
 use super::settings::Settings;
 use super::slider_slots::SliderSlots;
@@ -51,10 +52,10 @@ pub(super) fn linked_run(link: &OpenedLink) -> &(Arc<Design>, u32) {
 impl State {
     /// The initial state for a link, with default preferences.
     pub fn open(link: &OpenedLink) -> Self {
-        Self::start(link, Environment::default())
+        Self::start(link, Environment::default()).0
     }
 
-    pub(crate) fn start(link: &OpenedLink, environment: Environment) -> Self {
+    pub(crate) fn start(link: &OpenedLink, environment: Environment) -> (Self, Vec<Request>) {
         let mut state = Self::new(link, environment.preferences);
         if environment.race.is_active() {
             let race = environment.race.stating_fix(state.view.fix.clone());
@@ -66,7 +67,9 @@ impl State {
         for effect in effects {
             state.deliver_with_effects(effect);
         }
-        state.with_screen()
+        let mut state = state.with_screen();
+        let requests = requests::take(None, &mut state);
+        (state, requests)
     }
 
     fn new(link: &OpenedLink, preferences: Preferences) -> Self {
@@ -110,7 +113,7 @@ impl State {
             sliders: Sliders::starting_at(first_run),
             layout: self.layout.reopened(link),
             view: super::view::reopened(&self.view, link),
-            workspace: self.workspace.reopened(link),
+            workspace: self.workspace.reopened(),
             ..Self::new(link, Preferences::default())
         };
         self.start_features(link, EntryContext::default())

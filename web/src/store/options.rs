@@ -1,19 +1,26 @@
 //! Chooses the sliders of the stage: the link's list or else the defaults, and then the reader's pins.
 
 use netsplit_base::sort;
+use netsplit_base::topology::Topology;
 use netsplit_labs::view::{View, ViewStep};
 use netsplit_scenario::scenario::part_slider::PartSlider;
 use netsplit_scenario::scenario::{ControlState, StandardSlider};
+use netsplit_session::screen::lesson::Lesson;
 use netsplit_session::session::Design;
 use netsplit_session::session::control_name;
 use netsplit_session::session::simple_view::{
     all_controls, default_controls, home_controls, is_slider, named_controls, opening_controls,
     raised_part_sliders, slider_paths,
 };
+use netsplit_session::weak_points::WeakPoints;
 
 use super::State;
+use super::pins::Pins;
+use super::race::Race;
 use super::settings::Settings;
 use super::slider_row::sort_part_sliders;
+use super::slider_slots::SliderSlots;
+use super::sliders::Sliders;
 
 /// The maximum number of the scenario's controls in a default row.
 const MAX_SCENARIO_CONTROLS: usize = 3;
@@ -58,16 +65,63 @@ fn is_in_shared_step(view: &View, settings: &Settings) -> bool {
     view.step == step && view.page_index() == settings.page_index()
 }
 
-impl State {
+/// A read-only view of everything that decides the row of sliders.
+pub(crate) struct SliderRow<'a> {
+    pub(super) settings: &'a Settings,
+    pub(super) view: &'a View,
+    pub(super) pins: &'a Pins,
+    pub(super) race: &'a Race,
+    pub(super) sliders: &'a Sliders,
+    slots: &'a SliderSlots,
+    place: Lesson<'a>,
+    /// The parts of the last run on screen.
+    pub(super) topology: Option<&'a Topology>,
+    /// The last table of weak points.
+    pub(super) table: Option<&'a WeakPoints>,
+    /// True if the row has the fixed slots of an own design.
+    has_slots: bool,
+    is_home: bool,
+    is_map: bool,
+}
+
+impl<'a> SliderRow<'a> {
+    pub(super) fn of(state: &'a State) -> Self {
+        let State { settings, view, pins, race, sliders, slots, .. } = state;
+        let place = state.place();
+        let has_slots =
+            state.shows_own_design() || place.shows_scorecard() && view.controls.is_none();
+        let (is_home, is_map) = (state.lesson.is_home(settings), state.shows_weak_points());
+        let topology = state.shown_summaries().pop().map(|summary| &summary.topology);
+        let table = state.weak_points.shown().map(|table| &**table);
+        Self {
+            settings,
+            view,
+            pins,
+            race,
+            sliders,
+            slots,
+            place,
+            topology,
+            table,
+            has_slots,
+            is_home,
+            is_map,
+        }
+    }
+
+    pub(super) fn design(&self) -> &'a Design {
+        self.settings.design()
+    }
+
     /// The controls that the step, the link, the scenario and the reader choose.
-    pub(crate) fn own_controls(&self) -> Vec<ControlState> {
-        let options = &self.view;
-        let step_controls = self.settings.step_controls(2, &self.view);
+    pub(crate) fn chosen(&self) -> Vec<ControlState> {
+        let options = self.view;
+        let step_controls = self.settings.step_controls(2, self.view);
         let mut others = self.named_part_controls();
         others.extend_from_slice(self.sliders.by_path());
         let mut row: Vec<_> = step_controls.iter().collect();
         if let Some(names) = &options.controls {
-            if is_in_shared_step(options, &self.settings) {
+            if is_in_shared_step(options, self.settings) {
                 row.retain(|control| names.contains(&control.name));
             }
             add_named(&mut row, self.design(), &others, names);
@@ -79,12 +133,14 @@ impl State {
             if !options.is_embed {
                 add_unique(&mut row, raised_part_sliders(self.design()), usize::MAX);
             }
-            sort_part_sliders(&mut row);
+            if options.controls.is_none() || !self.has_slots {
+                sort_part_sliders(&mut row);
+            }
         }
         // Undo can raise a slider that the reader has removed.
         let raised = raised_part_sliders(self.design());
         let is_asked_for = |control: &ControlState| {
-            self.place().awaits_target_change() && step_controls.first() == Some(control)
+            self.place.awaits_target_change() && step_controls.first() == Some(control)
         };
         row.retain(|control| {
             is_asked_for(control)
@@ -106,7 +162,7 @@ impl State {
         }
         let load = self.design().standard.iter().filter(|control| self.keeps_load(control));
         add_unique(&mut row, load.collect(), usize::MAX);
-        if self.shows_own_design() || self.place().shows_scorecard() && options.controls.is_none() {
+        if self.has_slots {
             self.fit_to_slots(&mut row, &others);
         }
         row.into_iter().cloned().collect()
@@ -117,11 +173,11 @@ impl State {
         let is_moved = control.is_changed() && self.slots.has(&control.name);
         control.standard == Some(StandardSlider::Load)
             && (self.view.controls.is_none() || !self.view.is_embed)
-            && (self.shows_weak_points() || is_moved && !self.race.is_active())
+            && (self.is_map || is_moved && !self.race.is_active())
     }
 
     /// Untouched standard sliders give way, the last first. The others keep their places.
-    fn fit_to_slots<'a>(&'a self, row: &mut Vec<&'a ControlState>, others: &'a [ControlState]) {
+    fn fit_to_slots<'b>(&'b self, row: &mut Vec<&'b ControlState>, others: &'b [ControlState]) {
         let gives_way = |control: &&ControlState| {
             control.standard.is_some()
                 && !control.is_changed()
@@ -173,12 +229,12 @@ impl State {
     }
 
     /// Completes the row of a link that lists no controls, and sets those in `changed`.
-    pub(super) fn default_row<'a>(
-        &'a self,
-        mut row: Vec<&'a ControlState>,
+    pub(super) fn default_row<'b>(
+        &'b self,
+        mut row: Vec<&'b ControlState>,
         changed: &[String],
         is_embed: bool,
-    ) -> Vec<&'a ControlState> {
+    ) -> Vec<&'b ControlState> {
         let design = self.design();
         if let Some(locks) = design.locks() {
             let mut editable = all_controls(design);
@@ -211,8 +267,8 @@ impl State {
         if !row.iter().any(|control| is_slider(control)) {
             row.truncate(MAX_SCENARIO_CONTROLS - 1);
         }
-        let is_home = self.lesson.is_home(&self.settings);
-        let mut row = if is_home { home_controls(design) } else { default_controls(design, row) };
+        let mut row =
+            if self.is_home { home_controls(design) } else { default_controls(design, row) };
         if is_custom_embed {
             row.truncate(MAX_SCENARIO_CONTROLS);
         }
@@ -230,7 +286,7 @@ mod tests {
 
     fn shown_controls(query: &str) -> Vec<String> {
         let link = OpenedLink::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();
-        State::open(&link).own_controls().into_iter().map(|control| control.name).collect()
+        State::open(&link).sliders().chosen().into_iter().map(|control| control.name).collect()
     }
 
     #[test]

@@ -9,16 +9,14 @@ use netsplit_replay::figures::cursor::Query;
 use netsplit_replay::figures::drawing;
 use netsplit_session::screen::target::Target;
 use netsplit_session::session::checks::Check;
-use netsplit_session::session::moves::Move;
-use netsplit_session::session::{Design, EditCommand, Outline};
+use netsplit_session::session::{Design, Outline};
 
-use super::change::PendingChange;
+use super::options::SliderRow;
 use super::race::Variant;
 use super::stage::Stage;
 use super::{SavedContent, State};
 use crate::ui::shared::Shared;
 use netsplit_scenario::scenario::Tab;
-use netsplit_session::screen::lesson::Step;
 
 impl State {
     /// The current design.
@@ -31,6 +29,11 @@ impl State {
         self.settings.seed()
     }
 
+    /// True while the workspace is open.
+    pub(crate) fn is_editing(&self) -> bool {
+        self.settings.mode().is_editing()
+    }
+
     /// The design's title, or the labels of its nodes if the author has given it none.
     pub(crate) fn heading(&self) -> String {
         netsplit_session::session::simple_view::heading(self.design())
@@ -38,7 +41,7 @@ impl State {
 
     /// True if the page, and not an embed, shows a design that is in the workspace or is no lab. A challenge never counts.
     pub(crate) fn shows_own_design(&self) -> bool {
-        let is_own = self.workspace.is_open()
+        let is_own = self.is_editing()
             || SavedContent::of(self).is_stored()
             || self.settings.lab().is_none();
         is_own && !self.view.is_embed && !self.settings.is_challenge()
@@ -47,7 +50,7 @@ impl State {
     /// True if the header has the Edit button. For a lab, it needs room, and waits until the introduction is over.
     pub(crate) fn offers_editing(&self, is_narrow: bool) -> bool {
         let is_plain_lab = !self.settings.is_challenge() && self.settings.page().is_none();
-        !self.workspace.is_open() && (self.shows_own_design() || is_plain_lab && !is_narrow)
+        !self.is_editing() && (self.shows_own_design() || is_plain_lab && !is_narrow)
     }
 
     /// False for a still of an own design, unless the reader steps through its events.
@@ -61,6 +64,10 @@ impl State {
 
     pub(crate) fn outline(&self) -> &Shared<Outline> {
         self.lesson.outline()
+    }
+
+    pub(crate) fn sliders(&self) -> SliderRow<'_> {
+        SliderRow::of(self)
     }
 
     pub(crate) fn stage(&self) -> Stage<'_> {
@@ -92,44 +99,12 @@ impl State {
             && !self.is_inspecting()
     }
 
-    /// The combined edit-and-run request for the first queued change; `None` if the change should not start a run itself.
-    pub(crate) fn pending_edit_and_run(&self) -> Option<Move> {
-        // The sides of a race need the edited design before its run.
-        let change = self.edits.in_flight().filter(|_| !self.race.is_active())?;
-        let playback = &self.playback;
-        let start_of =
-            |step| playback.step_start_time(step, self.design(), &self.view, &self.layout);
-        let at = match change {
-            PendingChange::Approach(_)
-            | PendingChange::Resume(_)
-            | PendingChange::CompareWith(_)
-            | PendingChange::Carry(_)
-            | PendingChange::Amend(EditCommand::Open(_), ..) => {
-                return None;
-            }
-            PendingChange::Prepare(step, ..) => start_of(*step),
-            PendingChange::Amend(EditCommand::Try(index), ..)
-                if !(self.lesson.has_linked_step() && self.view.at.is_some()) =>
-            {
-                start_of(Step::Try(*index))
-            }
-            PendingChange::Amend(EditCommand::Set(..), ..) => playback.result_time(),
-            _ => playback.cursor(),
-        };
-        Some(Move {
-            edit: self.edits.next_request(&self.settings)?,
-            current: self.design().scenario(),
-            run: self.runs.newest_id() + 1,
-            view: self.picture_at(at),
-        })
-    }
-
     /// True while the reader inspects or edits something. Playback then neither starts nor moves the cursor by itself.
     pub(super) fn is_inspecting(&self) -> bool {
         self.panel.is_in_use()
             || self.inspector.selection().is_some()
             || self.studies.current().is_some()
-            || self.workspace.is_open()
+            || self.is_editing()
     }
 
     /// The action that the step asks for. An embed's steps ask only for clicks.

@@ -31,10 +31,18 @@ impl<'a> SavedContent<'a> {
         })
     }
 
+    /// Tells apart the designs of this tab: the number of the opened scenario, and that of the paste which has replaced its text.
+    pub(crate) fn identity(self) -> [u32; 2] {
+        [self.settings.origin().serial_number, self.settings.version().paste]
+    }
+
     /// The design as a `Content` of `web/workspace/versions.js`.
     pub(crate) fn json(self) -> Value {
         let draft = self.text().and_then(|(text, is_draft)| is_draft.then_some(text));
-        let design = self.settings.designs().authored();
-        json!({ "title": design.outline.title, "scenario": design.json(), "text": self.settings.valid_text(), "draft": draft })
+        let design = self.settings.authored();
+        let name = self.settings.origin().name.borrow();
+        let has_name = design.outline.title.is_empty() && self.settings.version().paste == 0;
+        let title = if has_name { &name } else { &design.outline.title };
+        json!({ "title": title, "scenario": design.json(), "text": self.settings.valid_text(), "draft": draft })
     }
 }

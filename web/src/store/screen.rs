@@ -20,12 +20,9 @@ use crate::ui::shared::Shared;
 impl State {
     /// The reader's place in the lesson.
     pub(crate) fn place(&self) -> Lesson<'_> {
-        let venue = match self.workspace.is_open() {
-            true => Venue::Editor,
-            false if self.lesson.embeds_steps() && !self.outline().tries.is_empty() => Venue::Quiz,
-            false => Venue::Lesson,
-        };
         let place = self.settings.place(self.lesson.story_seed());
+        let venue =
+            if self.lesson.is_quiz() && !self.is_editing() { Venue::Quiz } else { place.venue };
         let is_linked_step = self.view.step.map(|step| step.index) == place.step.step_index();
         Lesson { venue, is_shared_change: self.view.hides_answer && is_linked_step, ..place }
     }
@@ -194,7 +191,7 @@ impl State {
 
     /// Adopts no finding during a drag, because that could change the layout. The workspace has no loop.
     pub(super) fn adopt_finding(&mut self) -> Effects {
-        let is_free = !self.settings.is_dragging() && !self.workspace.is_open();
+        let is_free = !self.settings.is_dragging() && !self.is_editing();
         let moves_cursor = self.view.is_embed || !self.is_inspecting();
         let key = is_free.then(|| self.wanted_key()).flatten();
         key.map_or_else(Effects::new, |key| {

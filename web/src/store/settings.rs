@@ -1,59 +1,67 @@
-//! The design, the seed, the typed text and the story's step, with their undo history.
+//! The author's design and the [`Mode`], each with its undo history.
 
 mod accessors;
+mod consequences;
+mod story;
+
+use std::mem::{Discriminant, discriminant};
 
 use netsplit_base::params::Issues;
-use netsplit_labs::link::DEFAULT_SEED;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_session::screen::lesson::Step;
-use netsplit_session::session::{Design, EditCommand, OpenedLink};
+use netsplit_session::session::{Design, OpenedLink};
 
-use super::change::{PendingChange, TYPING_GESTURE};
-use super::history::{DesignOrigin, Snapshot, UndoHistory};
-use super::message::{
-    ComparisonMessage, EditsMessage, Effects, InspectorMessage, LessonMessage, PlaybackMessage,
-    RaceMessage, RunsMessage, SlidersMessage, StudiesMessage, ViewMessage, WorkspaceMessage,
-    effects,
-};
+use super::change::{Layer, TYPING_GESTURE};
+use super::history::UndoHistory;
+use super::message::{Effects, WorkspaceMessage};
+use super::mode::{Activity, Mode};
 use super::opening::linked_run;
 use super::position::LessonPosition;
-use super::race::{RaceSetup, Seeded};
-use super::trial::{Designs, Intent, Surface};
-use super::workspace::Workspace;
+use super::race::{RaceSetup, Seeded, is_same_run};
+use super::version::{DesignOrigin, Version};
+use super::weak_points::Fixes;
 use super::{HistoryMode, Ownership, SourceText};
 use crate::ui::shared::Shared;
+use consequences::Cause;
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Settings {
-    history: UndoHistory,
+    /// Only `edit` adds to it.
+    versions: UndoHistory<Version>,
+    /// The history holds the steps of the current trials, and ends with them.
+    modes: UndoHistory<Mode>,
+    /// The name of the control that is being dragged. A whole drag is one undo step.
+    gesture: Option<String>,
+    /// The race that an embed's author has set. It outlasts every mode.
+    authors_race: Shared<RaceSetup>,
 }
 
-/// The user input behind an edit.
+/// The user input behind a change.
 #[derive(Default)]
 pub(super) struct EditInput {
-    /// The name of the control, if the edit sets exactly one control.
+    /// The name of the control, if the change sets exactly one control.
     pub control: Option<String>,
-    /// Edits of the same gesture share one undo step.
+    /// Changes of the same gesture share one undo step.
     pub gesture: Option<String>,
-    pub surface: Surface,
+    pub layer: Layer,
 }
 
 pub(super) enum SettingsMessage {
-    Edit(Shared<Design>, EditInput),
-    /// Sets the author's design after the last edit was repeated on it, in that edit's undo step.
-    Carried(Shared<Design>),
-    /// Ends the trial, and keeps it as an edit or discards it.
-    EndTrial(Intent),
-    /// Sets the design and the seed.
-    Replace(Shared<Design>, u32),
-    /// Sets the sides of a race together with the design that they derive from. Only [`HistoryMode::Push`] adds an undo step.
-    Race(Shared<RaceSetup>, Seeded, HistoryMode, Intent),
+    Change(Seeded, EditInput),
+    /// Ends every trial, and opens (true) or closes the workspace.
+    Editor(bool),
+    /// Ends the innermost trial, if it is of this kind.
+    Discard(Discriminant<Activity>),
+    /// Starts or changes a comparison. Only [`HistoryMode::Push`] adds an undo step.
+    Compare(Shared<RaceSetup>, Seeded, HistoryMode),
+    /// Ends the race. A lab continues with this run, if there is one.
+    EndRace(Option<Seeded>),
     /// Changes the definition of a race in a way that keeps its designs.
     AdjustRace(Shared<RaceSetup>),
-    /// Goes to a step with its design, as one undo step.
-    EnterStep(LessonPosition, Shared<Design>),
-    /// Goes to the step at which a link opens. The reader has not acted, so there is nothing to undo.
-    OpenAtStep(LessonPosition, Shared<Design>),
+    /// Opens or changes the list of proposed changes.
+    Propose(Fixes),
+    /// Goes to a step with its design. Only [`HistoryMode::Push`] adds an undo step.
+    EnterStep(LessonPosition, Shared<Design>, HistoryMode),
     /// Sets the position and the design before the first run.
     StartAt(LessonPosition, Shared<Design>),
     /// Goes to a page of the introduction or to the question after it, with the run that it describes.
@@ -62,8 +70,10 @@ pub(super) enum SettingsMessage {
     TurnPage(Step),
     /// Records typed text. An invalid draft keeps the last valid design.
     Write(String, Result<Shared<Design>, Issues>),
-    /// Restores the original design, and returns to its question. A page of the introduction restores its own design.
+    /// Restores the original design, and returns to its question.
     Reset,
+    /// Takes back the changes since the trial began, or else the drags since the last edit.
+    Restart,
     Undo,
     Redo,
     EndGesture,
@@ -85,376 +95,301 @@ impl Shared<Design> {
 impl Settings {
     /// The initial settings for a link. `number` distinguishes this scenario from the other scenarios that the page has opened.
     pub(super) fn for_link(link: &OpenedLink, number: u32) -> Self {
-        let origin = DesignOrigin {
+        let origin = Shared::new(DesignOrigin {
             lab: link.lab.clone(),
             original: link.original.clone().into(),
             is_user_design: false.into(),
             version: None.into(),
+            name: String::new().into(),
+            paste_count: 0.into(),
             serial_number: number,
-        };
+        });
         let (design, seed) = linked_run(link).clone();
-        let mut history = UndoHistory::new(design.into(), seed, origin);
-        history.current_mut().race = Shared::new(RaceSetup::for_link(link));
-        Self { history }
-    }
-
-    pub(super) fn reopened(&self, link: &OpenedLink, number: u32, mode: HistoryMode) -> Self {
-        let new_settings = Self::for_link(link, number);
-        if mode != HistoryMode::Undoable {
-            return new_settings;
+        let run = (design.into(), seed);
+        let race = Shared::new(RaceSetup::for_link(link));
+        let (mut mode, mut authors_race) = (Mode::Viewing, race.clone());
+        if race.is_readers() {
+            mode = mode.trying(Activity::Comparing(race), run.clone());
+            authors_race = Shared::default();
+        } else if let Some(fixes) = Fixes::for_link(link) {
+            mode = mode.trying(Activity::PreviewingChanges(Shared::new(fixes)), run.clone());
         }
-        let mut history = self.history.clone();
-        history.record_edit(new_settings.history.current().clone(), None);
-        Self { history }
+        let question = LessonPosition::start(&origin.original);
+        let versions = UndoHistory::new(Version { run, source: None, question, origin, paste: 0 });
+        Self { versions, modes: UndoHistory::new(mode), gesture: None, authors_race }
     }
 
-    pub(super) fn update(&mut self, message: SettingsMessage, workspace: &Workspace) -> Effects {
-        let mut next = self.history.current().clone();
-        let mut input = EditInput::default();
+    /// The settings for another scenario. The workspace stays open, unless that is a lab or a trial.
+    pub(super) fn reopened(&self, link: &OpenedLink, number: u32, mode: HistoryMode) -> Self {
+        let mut settings = Self::for_link(link, number);
+        if mode == HistoryMode::Undoable {
+            let opened = std::mem::replace(&mut settings.versions, self.versions.clone());
+            settings.versions.record(opened.current, false);
+        }
+        if self.mode().is_editing() && link.lab.is_none() && settings.mode().trial().is_none() {
+            settings.switch_to(Mode::Editing);
+        }
+        settings
+    }
+
+    pub(super) fn update(&mut self, message: SettingsMessage) -> Effects {
+        let before = self.clone();
         let mut effects = Effects::new();
+        let cause = self.apply(message, &mut effects);
+        effects.extend(cause.map_or_default(|cause| self.consequences(&before, cause)));
+        effects
+    }
+
+    /// Returns `None` if the other features need not follow.
+    fn apply(&mut self, message: SettingsMessage, effects: &mut Effects) -> Option<Cause> {
+        let gesture = self.gesture.take();
+        let mut cause = Cause::Change(None);
         match message {
-            SettingsMessage::Edit(design, cause) => {
-                effects = self.change_design(&mut next, design, cause.surface, workspace);
-                input = cause;
+            SettingsMessage::Change(run, input) => {
+                self.gesture = gesture;
+                cause = self.change(run, input);
             }
-            SettingsMessage::Carried(design) => {
-                self.history.current_mut().designs.edit_behind_trial(design);
-                return effects;
+            SettingsMessage::Editor(is_open) => self.set_editor(is_open),
+            SettingsMessage::Discard(kind) => {
+                self.mode().activity().filter(|activity| discriminant(*activity) == kind)?;
+                self.switch_to(self.mode().behind());
+                cause = Cause::NewScreen;
             }
-            SettingsMessage::EndTrial(intent) => return self.end_trial(intent),
-            SettingsMessage::Replace(design, seed) => {
-                let intent = if next.designs.is_trying() { Intent::Trial } else { Intent::Edit };
-                next.designs.show(design, intent);
-                next.seed = seed;
+            SettingsMessage::Compare(race, run, history) => {
+                self.enter(self.mode().trying(Activity::Comparing(race), run), history);
+                cause = Cause::NewScreen;
             }
-            SettingsMessage::Race(race, (design, seed), mode, intent) => {
-                next.designs.show(design, intent);
-                return self.set_race(Snapshot { seed, race, ..next }, mode);
+            SettingsMessage::EndRace(run) => {
+                self.end_race(run);
+                cause = Cause::NewScreen;
             }
             SettingsMessage::AdjustRace(race) => {
-                self.history.current_mut().race = race;
-                return effects![RaceMessage::Sync];
+                self.gesture = gesture;
+                self.set_race(race, HistoryMode::Replace);
+                cause = Cause::Adjustment;
             }
-            SettingsMessage::EnterStep(position, design) => {
-                next.end_race();
-                next.go_to(position, design);
-                next.start_step_race();
+            SettingsMessage::Propose(fixes) => {
+                let history = HistoryMode::pushing_if(self.mode().fixes().is_none());
+                let activity = Activity::PreviewingChanges(Shared::new(fixes));
+                self.enter(self.mode().trying(activity, self.run().clone()), history);
+                cause = Cause::NewScreen;
             }
-            SettingsMessage::OpenAtStep(position, design) => return self.open_at(position, design),
+            SettingsMessage::EnterStep(position, design, history) => {
+                self.enter_step(position, (design, self.seed()), history);
+            }
+            SettingsMessage::StartAt(position, design) => {
+                self.enter_step(position, (design, self.seed()), HistoryMode::Replace);
+                return None;
+            }
+            SettingsMessage::Visit(position) => {
+                self.visit(position);
+                cause = Cause::NewScreen;
+            }
+            SettingsMessage::TurnPage(step) => self.turn_page(step),
             SettingsMessage::Write(text, validation) => {
                 effects.push(WorkspaceMessage::Typed { is_valid: validation.is_ok() }.into());
-                next = self.snapshot_for_text(text, validation);
-                input.gesture = Some(TYPING_GESTURE.to_owned());
-            }
-            SettingsMessage::StartAt(position, design) => return self.start_at(position, design),
-            SettingsMessage::Visit(position) => return self.visit(position),
-            SettingsMessage::Reset if self.page().is_some() => {
-                return effects![LessonMessage::EnterDefault(next.lesson_position.step)];
+                // The first error starts a new undo step, so that undo returns to the last valid text.
+                let breaks_text = validation.is_err() && self.invalid_draft().is_none();
+                self.gesture = gesture.filter(|_| !breaks_text);
+                self.write(text, validation);
             }
             SettingsMessage::Reset => {
-                next.end_race();
-                next.designs = Designs::of(self.original().clone());
-                next.lesson_position = LessonPosition::start(self.original());
-                effects.push(LessonMessage::Refresh.into());
+                self.reset();
+                cause = Cause::Reversal;
             }
-            SettingsMessage::TurnPage(step) => {
-                self.history.current_mut().lesson_position.step = step;
-                return self.effects_since(&next, None, false);
+            SettingsMessage::Restart => {
+                self.restart();
+                cause = Cause::Reversal;
             }
-            SettingsMessage::Undo => return self.undo(workspace),
-            SettingsMessage::Redo => return self.step_history(UndoHistory::redo),
-            SettingsMessage::EndGesture => {
-                self.history.end_gesture();
-                return effects;
-            }
-            SettingsMessage::SetOwnership(ownership) => return self.set_ownership(ownership),
+            SettingsMessage::Undo => cause = self.undo(),
+            SettingsMessage::Redo => cause = self.redo(),
+            SettingsMessage::EndGesture => return None,
+            SettingsMessage::SetOwnership(ownership) => self.set_ownership(ownership),
         }
-        effects.extend(self.finish_update(next, input, workspace));
-        effects
+        Some(cause)
     }
 
-    fn finish_update(
-        &mut self,
-        mut next: Snapshot,
-        input: EditInput,
-        workspace: &Workspace,
-    ) -> Effects {
-        // An author's steps must start from the edited design, or Next would discard it.
-        let has_own_steps =
-            self.lab().is_none() || next.design().outline.tries != self.original().outline.tries;
-        if workspace.is_open() && has_own_steps {
-            next.lesson_position = LessonPosition::start(next.designs.authored());
+    fn change(&mut self, run: Seeded, EditInput { control, gesture, layer }: EditInput) -> Cause {
+        // Proposed changes are true only of the design for which they were found.
+        if self.mode().fixes().is_some() && !matches!(layer, Layer::Cell { .. }) {
+            self.switch_to(self.mode().behind());
         }
-        let is_compared = !matches!(input.surface, Surface::Cell { .. } | Surface::Fixes);
-        let mut effects = self.record_snapshot(next, input);
-        if !is_compared {
-            effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
+        match layer {
+            Layer::Shown => self.show(run, gesture),
+            Layer::Preview if self.mode().trial().is_some() || self.is_scratch() => {
+                self.show(run, gesture);
+            }
+            Layer::Preview if is_same_run(&run, self.run()) => {}
+            Layer::Preview => {
+                let preview = self.mode().trying(Activity::PreviewingSettings, run);
+                self.enter(preview, HistoryMode::Push);
+                self.gesture = gesture;
+            }
+            Layer::Cell { fault, .. } => {
+                let watching = self.mode().trying(Activity::WatchingCell(fault), run);
+                self.enter(watching, HistoryMode::Push);
+                return Cause::NewScreen;
+            }
+            Layer::Design { is_compared, .. } => {
+                self.switch_to(self.mode().base());
+                let mut version = Version { run, ..self.version().clone() };
+                version.restart_story();
+                self.edit(version, None);
+                return if is_compared { Cause::Fix } else { Cause::NewScreen };
+            }
         }
-        effects
+        Cause::Change(control)
     }
 
-    fn intent_of(&self, surface: Surface, workspace: &Workspace) -> Intent {
-        let race = self.race();
-        let is_trial = match surface {
-            Surface::DesignList => false,
-            Surface::Study | Surface::Cell { .. } => true,
-            _ if race.is_readers() && !race.shows_home() => true,
-            _ if workspace.is_open() => false,
-            _ if race.is_readers() => surface == Surface::Stage,
-            Surface::Settings | Surface::Stage | Surface::Fixes => self.designs().is_trying(),
-        };
-        if is_trial { Intent::Trial } else { Intent::Edit }
-    }
-
-    /// Puts a changed design on the stage. An edit in the workspace makes the design the user's own.
-    fn change_design(
-        &self,
-        next: &mut Snapshot,
-        design: Shared<Design>,
-        surface: Surface,
-        workspace: &Workspace,
-    ) -> Effects {
-        if let Surface::Cell { seed } = surface {
-            next.designs.watch_cell(design, std::mem::replace(&mut next.seed, seed));
-            // The incident's scenario has no story.
-            next.lesson_position = LessonPosition::start(&next.lesson_position.base);
-            return Effects::new();
+    /// Changes the overlay of a trial, or else the author's design. An edit in the workspace makes the design the user's own.
+    fn show(&mut self, run: Seeded, gesture: Option<String>) {
+        if is_same_run(&run, self.run()) {
+            return;
         }
-        let intent = self.intent_of(surface, workspace);
-        if intent == Intent::Edit && workspace.is_open() {
+        if let Some(trial) = self.mode().trial() {
+            let mode = self.mode().trying(trial.activity.clone(), run);
+            let continues_step = self.continues_gesture(gesture);
+            return self.modes.record(mode, continues_step);
+        }
+        let mut version = Version { run, ..self.version().clone() };
+        if self.mode().is_editing() && *version.run.0 != **self.design() {
             self.origin().is_user_design.set(true);
+            version.restart_story();
         }
-        if intent == Intent::Trial || !next.designs.is_trying() {
-            next.designs.show(design, intent);
-            return Effects::new();
-        }
-        let carry = EditCommand::Carry([self.design().json(), design.json()]);
-        next.designs.show(design, Intent::Trial);
-        effects![EditsMessage::Prepend(PendingChange::Carry(carry))]
+        self.edit(version, gesture);
     }
 
-    /// The other side of a comparison stays on the stage, because the reader has chosen to edit it.
-    fn end_trial(&mut self, intent: Intent) -> Effects {
-        let mut next = self.history.current().clone();
-        if !next.designs.is_trying() || next.race.shows_rival() {
-            return Effects::new();
+    /// Changes the author's design. It adds an undo step only if it changes something.
+    fn edit(&mut self, version: Version, gesture: Option<String>) {
+        debug_assert!(self.mode().trial().is_none());
+        let old = self.version();
+        if is_same_run(&version.run, &old.run) && version.source == old.source {
+            self.versions.current.question = version.question;
+        } else {
+            let continues_step = !version.is_other_design(old) & self.continues_gesture(gesture);
+            self.versions.record(version, continues_step);
         }
-        if !next.race.shows_home() {
-            next.end_race();
+    }
+
+    fn continues_gesture(&mut self, gesture: Option<String>) -> bool {
+        std::mem::replace(&mut self.gesture, gesture) == self.gesture && self.gesture.is_some()
+    }
+
+    /// Starts or continues a trial.
+    fn enter(&mut self, mode: Mode, history: HistoryMode) {
+        if history == HistoryMode::Push {
+            self.modes.record(mode, false);
+        } else {
+            self.modes.current = mode;
         }
-        match intent {
-            Intent::Edit => next.designs.keep_trial(),
-            Intent::Trial => {
-                next.seed = next.designs.seed_of_map().unwrap_or(next.seed);
-                next.designs.discard_trial();
+    }
+
+    /// Leaves a trial for good: its steps can be neither undone nor redone.
+    fn switch_to(&mut self, mode: Mode) {
+        self.modes = UndoHistory::new(mode);
+    }
+
+    /// The workspace shows the author's design. A lab has none, so there the reader edits the step on screen.
+    fn set_editor(&mut self, is_open: bool) {
+        if is_open == self.mode().is_editing() {
+            return;
+        }
+        let outermost = self.mode().trials().last().filter(|_| self.is_scratch());
+        let step = outermost.filter(|it| matches!(it.activity, Activity::FollowingLesson(..)));
+        let run = step.map_or(&self.version().run, |step| &step.overlay).clone();
+        self.switch_to(if is_open { Mode::Editing } else { Mode::Viewing });
+        self.edit(Version { run, ..self.version().clone() }, None);
+    }
+
+    fn set_race(&mut self, race: Shared<RaceSetup>, history: HistoryMode) {
+        let activity = match self.mode().activity() {
+            Some(Activity::Comparing(_)) => Activity::Comparing(race),
+            Some(Activity::FollowingLesson(position, old)) if old.is_active() => {
+                Activity::FollowingLesson(position.clone(), race)
             }
-        }
-        if !matches!(next.lesson_position.step, Step::Introduction(_)) {
-            next.lesson_position = LessonPosition::start(&next.lesson_position.base);
-        }
-        let mut effects = self.record_snapshot(next, EditInput::default());
-        effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
-        effects
+            _ => return self.authors_race = race,
+        };
+        self.enter(self.mode().trying(activity, self.run().clone()), history);
     }
 
-    fn open_at(&mut self, position: LessonPosition, design: Shared<Design>) -> Effects {
-        let before = self.history.current().clone();
-        let mut next = before.clone();
-        next.race.change().open_with(&design);
-        next.go_to(position, design);
-        next.start_step_race();
-        self.history.replace(next);
-        self.effects_since(&before, None, true)
+    fn end_race(&mut self, run: Option<Seeded>) {
+        if self.race().is_of_step() {
+            return self.set_race(Shared::default(), HistoryMode::Push);
+        }
+        self.switch_to(self.mode().behind());
+        if let Some(run) = run.filter(|_| self.is_scratch()) {
+            self.show(run, None);
+        }
     }
 
-    fn start_at(&mut self, position: LessonPosition, design: Shared<Design>) -> Effects {
-        let mut next = self.history.current().clone();
-        next.go_to(position, design);
-        self.history.replace(next);
-        effects![LessonMessage::Refresh]
+    fn reset(&mut self) {
+        self.switch_to(self.mode().base());
+        let run = (self.original().clone(), self.version().run.1);
+        let question = LessonPosition::start(self.original());
+        self.edit(Version { run, question, ..self.version().clone() }, None);
     }
 
-    /// Adds an undo step only if it discards a change by the reader.
-    fn visit(&mut self, position: LessonPosition) -> Effects {
-        let before = self.history.current().clone();
-        let mut next = Snapshot { seed: DEFAULT_SEED, ..before.clone() };
-        next.go_to(position.clone(), position.described);
-        next.end_race();
-        if self.has_step_settings() && next.seed == before.seed && next.race == before.race {
-            self.history.replace(next);
-        } else {
-            self.history.record_edit(next, None);
+    fn restart(&mut self) {
+        match self.mode().activity() {
+            None => self.show((self.version().question.base.clone(), self.seed()), None),
+            Some(Activity::PreviewingSettings | Activity::PreviewingChanges(_)) => {
+                self.switch_to(self.mode().behind());
+            }
+            Some(_) => self.enter(self.trial_start().clone(), HistoryMode::Push),
         }
-        let mut effects = self.effects_since(&before, None, true);
-        effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
-        effects
     }
 
-    fn set_race(&mut self, mut next: Snapshot, mode: HistoryMode) -> Effects {
-        // An experiment may lack the story.
-        if next.race.is_experiment() {
-            next.lesson_position = LessonPosition::start(&next.lesson_position.base);
+    /// Takes back the last step of a trial, and then its start. Outside a trial, it restores the earlier design.
+    fn undo(&mut self) -> Cause {
+        let before = self.mode().clone();
+        if before.trial().is_none() {
+            self.versions.undo();
         }
-        let before = self.history.current().clone();
-        if mode == HistoryMode::Push {
-            self.history.record_edit(next, None);
-        } else {
-            self.history.end_gesture();
-            self.history.replace(next);
+        self.modes.undo();
+        if !self.mode().is_in_trial_of(&before) {
+            self.modes.forget_redo();
         }
-        let mut effects = effects![ComparisonMessage::ForgetEarlier];
-        effects.extend(self.effects_since(&before, None, true));
-        effects
+        Cause::Undo
     }
 
-    /// Makes a snapshot the current one. It adds an undo step only if it changes something.
-    fn record_snapshot(&mut self, mut next: Snapshot, input: EditInput) -> Effects {
-        let before = self.history.current().clone();
-        let has_left_steps = next.lesson_position.step.step_index().is_none();
-        if next.is_other_design(&before) || has_left_steps && next.race.is_of_step() {
-            next.end_race();
+    fn redo(&mut self) -> Cause {
+        if self.mode().trial().is_none() {
+            self.versions.redo();
         }
-        let is_new_gesture = !self.is_dragging();
-        if !next.is_same_run(&before)
-            || **next.designs.authored() != **before.designs.authored()
-            || next.lesson_position.step != before.lesson_position.step
-            || next.lesson_position.prepared.is_some() != before.lesson_position.prepared.is_some()
-            || next.source != before.source
-            || next.race != before.race
-        {
-            self.history.record_edit(next, input.gesture.as_deref());
-        } else if next.designs.is_trying() != before.designs.is_trying() {
-            self.history.replace(Snapshot { designs: next.designs, ..before.clone() });
-        }
-        self.effects_since(&before, input.control, is_new_gesture)
+        self.modes.redo();
+        Cause::Redo
     }
 
-    /// An own design is not compared with a change that has been taken back.
-    fn undo(&mut self, workspace: &Workspace) -> Effects {
-        let before = self.history.current().clone();
-        let mut effects = self.step_history(UndoHistory::undo);
-        let is_own = workspace.is_open() || self.place(self.seed()).shows_scorecard();
-        if is_own && !self.history.current().is_same_run(&before) {
-            // This also cancels the earlier run that the undoing of a fault asks for.
-            effects.push(ComparisonMessage::SettingsChanged { gesture_start: None }.into());
-            effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
-        }
-        effects
-    }
-
-    fn step_history(&mut self, undo_or_redo: fn(&mut UndoHistory)) -> Effects {
-        let before = self.history.current().clone();
-        let is_new_gesture = !self.is_dragging();
-        undo_or_redo(&mut self.history);
-        let mut effects = self.effects_since(&before, None, is_new_gesture);
-        if self.history.current().origin != before.origin {
-            effects.extend(effects![
-                RunsMessage::ScenarioReplaced,
-                InspectorMessage::Select(None),
-                StudiesMessage::Close,
-                ViewMessage::Figure(None)
-            ]);
-        }
-        effects.extend(effects![
-            PlaybackMessage::RecallFault,
-            LessonMessage::Refresh,
-            WorkspaceMessage::Edited(Vec::new())
-        ]);
-        let step = self.lesson_position().step;
-        if step != before.lesson_position.step
-            && step.page_index().or(before.lesson_position.step.page_index()).is_some()
-        {
-            effects.push(self.present(step).into());
-        }
-        effects
-    }
-
-    /// Starts a run if the design or the seed has changed, and decides whether that run is compared with the previous one.
-    fn effects_since(
-        &self,
-        before: &Snapshot,
-        moved_control: Option<String>,
-        is_new_gesture: bool,
-    ) -> Effects {
-        let current = self.history.current();
-        let is_changed = !current.is_same_run(before);
-        let mut effects = Effects::new();
-        if is_changed {
-            let gesture_start = is_new_gesture.then(|| (before.design().clone(), before.seed));
-            effects = effects![
-                ComparisonMessage::SettingsChanged { gesture_start },
-                EditsMessage::ClearInputs,
-                LessonMessage::Refresh,
-                RunsMessage::Start,
-                RaceMessage::Outdate(moved_control.clone()),
-                PlaybackMessage::Changed { by_control: moved_control.is_some() },
-                SlidersMessage::Outdate { moved: moved_control, is_new_gesture },
-            ];
-        }
-        if current.race != before.race {
-            effects.extend(effects![RaceMessage::Sync, RaceMessage::Outdate(None)]);
-        }
-        if current.lesson_position.step != before.lesson_position.step
-            || current.seed != before.seed
-            || current.origin != before.origin
-            || current.race.is_active() && !before.race.is_active()
-        {
-            effects.push(PlaybackMessage::Release.into());
-        }
-        let is_new_step = current.lesson_position.step != before.lesson_position.step
-            || current.lesson_position.prepared != before.lesson_position.prepared;
-        // Settings that a step prepares are not the reader's change, so they start no comparison.
-        if current.is_other_design(before)
-            || current.race.is_of_step()
-            || is_new_step && (!is_changed || self.place(self.seed()).awaits_target_change())
-        {
-            effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
-        }
-        effects
-    }
-
-    /// Builds the undo snapshot for text from the editor, given the result of its validation.
-    fn snapshot_for_text(
-        &mut self,
-        text: String,
-        validation: Result<Shared<Design>, Issues>,
-    ) -> Snapshot {
-        // Start a new undo step at the first error, so that undo returns to the last valid text.
-        if validation.is_err() && self.invalid_draft().is_none() {
-            self.history.end_gesture();
-        }
+    /// Records the editor's text, given the result of its validation.
+    fn write(&mut self, text: String, validation: Result<Shared<Design>, Issues>) {
+        self.switch_to(self.mode().base());
         self.origin().is_user_design.set(true);
-        let (design, issues, last_valid) = match validation {
-            Ok(design) => (design, Issues::default(), Some(text.clone())),
-            Err(issues) => {
-                (self.designs().authored().clone(), issues, self.valid_text().map(str::to_owned))
+        let mut version = self.version().clone();
+        let mut source = SourceText::valid(text);
+        match validation {
+            Ok(design) => {
+                if version.is_replaced_by(&design) {
+                    version.origin.paste_count.update(|count| count + 1);
+                    version.paste = version.origin.paste_count.get();
+                }
+                version.run.0 = design;
+                version.restart_story();
             }
-        };
-        let mut next = Snapshot {
-            designs: Designs::of(design),
-            source: Some(Shared::new(SourceText { text, issues, last_valid })),
-            ..self.history.current().clone()
-        };
-        if next.race.is_readers() && !next.race.shows_home() {
-            next.end_race();
+            Err(issues) => {
+                (source.issues, source.last_valid) = (issues, self.valid_text().map(str::to_owned));
+            }
         }
-        next
+        version.source = Some(Shared::new(source));
+        self.edit(version, Some(TYPING_GESTURE.to_owned()));
     }
 
-    fn set_ownership(&mut self, ownership: Ownership) -> Effects {
-        let current = self.history.current_mut();
-        let source = |text: String| SourceText {
-            last_valid: Some(text.clone()),
-            text,
-            issues: Issues::default(),
-        };
-        current.source = ownership.text.map(source).map(Shared::new);
-        current.origin.is_user_design.set(true);
-        current.origin.version.replace(ownership.version);
-        // A reload can return to a step of the author's own story.
-        if current.origin.lab.is_none() && current.lesson_position.step.step_index().is_some() {
-            current.designs.show(current.design().clone(), Intent::Trial);
+    fn set_ownership(&mut self, ownership: Ownership) {
+        self.versions.current.source = ownership.text.map(SourceText::valid).map(Shared::new);
+        self.origin().is_user_design.set(true);
+        self.origin().version.replace(ownership.version);
+        self.origin().name.replace(ownership.name);
+        if ownership.opens_workspace {
+            self.set_editor(true);
         }
-        Effects::from_iter(ownership.opens_workspace.then(|| WorkspaceMessage::Toggle(true).into()))
     }
 }

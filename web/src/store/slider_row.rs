@@ -4,13 +4,11 @@ use netsplit_base::sort;
 use netsplit_base::topology::Topology;
 use netsplit_scenario::scenario::part_slider::PartSlider;
 use netsplit_scenario::scenario::{ControlState, StandardSlider, Widget};
+use netsplit_session::session::has_part_slider;
 use netsplit_session::session::simple_view::{all_controls, slider_paths};
-use netsplit_session::session::{control_name, has_part_slider};
 
-use super::change::PendingChange;
-use super::message::{EditsMessage, Effects, PinsMessage, RaceMessage};
-use super::trial::Surface;
-use super::{State, part_control};
+use super::options::SliderRow;
+use super::part_control;
 use crate::ui::lock::is_locked;
 use crate::ui::setting_name::setting_name;
 
@@ -19,17 +17,15 @@ pub(super) fn sort_part_sliders(row: &mut [&ControlState]) {
     sort::by_key(row, |control| PartSlider::parse(&control.name).map(|_| control.name.clone()));
 }
 
-impl State {
+impl SliderRow<'_> {
     /// The controls of the row, with their current values. A control whose label is taken is named after its parameter.
-    pub(crate) fn shown_controls(&self) -> Vec<ControlState> {
+    pub(crate) fn shown(&self) -> Vec<ControlState> {
         let design = self.design();
         let declared = all_controls(design);
         let mut row: Vec<ControlState> = Vec::new();
-        for mut control in self.own_controls() {
-            if let Some((slider, summary)) =
-                PartSlider::parse(&control.name).zip(self.shown_summaries().pop())
-            {
-                control = part_control(&slider, design, &summary.topology);
+        for mut control in self.chosen() {
+            if let Some((slider, topology)) = PartSlider::parse(&control.name).zip(self.topology) {
+                control = part_control(&slider, design, topology);
             }
             let earlier = declared.iter().copied().take_while(|other| other.name != control.name);
             // A step may set a field of a call policy, such as a bulkhead's "Queue".
@@ -46,8 +42,7 @@ impl State {
 
     /// The load slider reaches the load at which an SLO fails.
     fn extend_to_breaking_point(&self, control: &mut ControlState) {
-        let table =
-            self.weak_points.shown().filter(|_| control.name == StandardSlider::Load.path());
+        let table = self.table.filter(|_| control.name == StandardSlider::Load.path());
         let breaks = table.and_then(|table| table.load_limit()?.breaks);
         if let (Widget::Slider { max, .. }, Some(breaks)) = (&mut control.editor, breaks) {
             *max = max.max(breaks);
@@ -55,8 +50,8 @@ impl State {
     }
 
     /// The name and label of each of the design's controls that the row lacks; `None` in an embed, which keeps its author's choice.
-    pub(crate) fn addable_controls(&self) -> Option<Vec<(String, String)>> {
-        let row = (!self.view.is_embed).then(|| self.own_controls())?;
+    pub(crate) fn addable(&self) -> Option<Vec<(String, String)>> {
+        let row = (!self.view.is_embed).then(|| self.chosen())?;
         let mut controls = all_controls(self.design());
         controls.retain(|control| {
             row.iter().all(|shown| shown.name != control.name)
@@ -70,8 +65,7 @@ impl State {
     pub(super) fn named_part_controls(&self) -> Vec<ControlState> {
         let design = self.design();
         let unknown = Topology::default();
-        let summaries = self.shown_summaries();
-        let topology = summaries.last().map_or(&unknown, |summary| &summary.topology);
+        let topology = self.topology.unwrap_or(&unknown);
         let names = self.view.controls.iter().flatten().chain(self.pins.added_sliders());
         names
             .filter_map(|name| {
@@ -79,25 +73,5 @@ impl State {
             })
             .map(|slider| part_control(&slider, design, topology))
             .collect()
-    }
-
-    /// Sets a control. The slider of a part also joins the row.
-    pub(super) fn set_control(&self, name: String, text: String, is_dragging: bool) -> Effects {
-        let mut listed = self.view.controls.iter().flatten();
-        let is_authors = self.view.is_embed && listed.any(|other| control_name(other) == name);
-        let joining = PartSlider::parse(&name).filter(|_| !is_authors);
-        let mut effects = Effects::new();
-        let mut surface = Surface::Settings;
-        if self.race.is_active() {
-            let is_in_row = self.own_controls().iter().any(|control| control.name == name);
-            if is_in_row || joining.is_some() {
-                surface = Surface::Stage;
-            }
-            effects.push(RaceMessage::Scope(name.clone(), is_in_row).into());
-        }
-        let change = PendingChange::set(name, text, is_dragging, surface);
-        effects.push(EditsMessage::Enqueue(change).into());
-        effects.extend(joining.map(|slider| PinsMessage::Slider(slider.name(), true).into()));
-        effects
     }
 }

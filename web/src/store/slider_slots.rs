@@ -66,26 +66,25 @@ impl SliderSlots {
         }
         places.into_iter().flatten().chain(unplaced).collect()
     }
-}
 
-impl State {
     /// The slots after an action. The fourth slider is chosen again only if an edit has removed its setting.
-    pub(super) fn next_slots(&self) -> SliderSlots {
-        let place = self.place();
+    pub(super) fn next(&self, state: &State) -> Self {
+        let place = state.place();
         if !place.shows_scorecard() {
-            return SliderSlots::default();
+            return Self::default();
         }
-        let mut slots = self.slots.clone();
-        if self.race.is_active() {
+        let mut slots = self.clone();
+        if state.race.is_active() {
             return slots;
         }
-        let exists = |path: &String| !self.sliders.lacks_path(path, self.design());
-        let offered = self
+        let exists = |path: &String| !state.sliders.lacks_path(path, state.design());
+        let offered = state
             .findings
             .offered_setting(&place)
-            .filter(|_| !self.sliders.is_sliding(&self.settings));
+            .filter(|_| !state.sliders.is_sliding(&state.settings));
         slots.fourth = slots.fourth.filter(exists).or_else(|| offered.cloned().filter(exists));
-        let names: Vec<_> = self.own_controls().into_iter().map(|control| control.name).collect();
+        let names: Vec<_> =
+            state.sliders().chosen().into_iter().map(|control| control.name).collect();
         if slots.fourth.as_ref().is_some_and(|path| names.contains(path)) {
             slots.shown_fourth.clone_from(&slots.fourth);
         }

@@ -43,6 +43,7 @@ pub(super) enum SlidersMessage {
     /// The settings have changed. `moved` names the control, if only one control changed.
     Outdate {
         moved: Option<String>,
+        has_followers: bool,
         is_new_gesture: bool,
     },
     ClearGhosts,
@@ -75,7 +76,10 @@ impl Sliders {
                     }
                 }
             }
-            SlidersMessage::Outdate { moved, is_new_gesture } => {
+            SlidersMessage::Outdate { moved, has_followers, is_new_gesture } => {
+                if has_followers {
+                    self.invalidate_curves(runs.newest_id(), None, false);
+                }
                 self.invalidate_curves(runs.newest_id(), moved.as_deref(), is_new_gesture);
             }
             SlidersMessage::Paths(design, controls, missing) => {

@@ -16,6 +16,12 @@ pub struct SourceText {
     pub last_valid: Option<String>,
 }
 
+impl SourceText {
+    pub(super) fn valid(text: String) -> Self {
+        Self { last_valid: Some(text.clone()), text, issues: Issues::default() }
+    }
+}
+
 /// Marks the scenario that was just opened as the user's own design.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Ownership {
@@ -23,6 +29,8 @@ pub struct Ownership {
     pub text: Option<String>,
     /// The id of the saved version from which the design was opened.
     pub version: Option<String>,
+    /// The design's name in My designs while it has no title.
+    pub name: String,
     /// True to open the design in the workspace.
     pub opens_workspace: bool,
 }

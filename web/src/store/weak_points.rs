@@ -1,20 +1,21 @@
 //! The cells of the weak points, and the changes that Find fixes has proposed.
 
+use netsplit_labs::link::{pack, unpack};
+use netsplit_labs::view::View;
 use netsplit_replay::figures::weak_points::{WeakPointFigure, WeakPointMap};
 use netsplit_session::screen::weak_points::WeakPointResults;
-use netsplit_session::session::EditCommand;
+use netsplit_session::session::{EditCommand, OpenedLink};
 use netsplit_session::weak_points::{
-    Job, JobResult, ProposedChange, Scope, SurveyKey, WeakPoints as Table, assignments,
+    Job, JobResult, ProposedChange, Scope, SurveyKey, WeakPoints as Table,
 };
 
-use super::change::PendingChange;
+use super::change::{Command, Layer, PendingChange};
 use super::message::{
     ComparisonMessage, EditsMessage, Effects, FindingsMessage, InspectorMessage, LayoutMessage,
-    Message, PanelMessage, PlaybackMessage, RaceMessage, StudiesMessage, ViewMessage,
-    WorkspaceMessage, effects,
+    PanelMessage, PlaybackMessage, SettingsMessage, StudiesMessage, ViewMessage, effects,
 };
+use super::mode::Activity;
 use super::race::RaceCommand;
-use super::trial::{Intent, Surface};
 use super::{Section, State};
 use crate::ui::shared::Shared;
 
@@ -29,7 +30,6 @@ pub(crate) struct WeakPoints {
     pointed: Option<String>,
     /// True once the reader has agreed to test a large design.
     has_consent: bool,
-    fixes: Option<Shared<Fixes>>,
     /// True if the workspace was opened from the map, so that its cards keep their cells.
     are_on_canvas: bool,
 }
@@ -43,6 +43,52 @@ pub enum Fixes {
     Found(Vec<(ProposedChange, bool)>),
     /// The reason why the search has stopped.
     Failed(String),
+}
+
+impl Fixes {
+    /// The list of a link with changes. If the link lacks it, each setting gets a row. An embed has no list.
+    pub(super) fn for_link(link: &OpenedLink) -> Option<Self> {
+        let view = View::read(&link.view);
+        let listed =
+            view.proposed.and_then(|list| serde_json::from_value(unpack(&list).ok()?).ok());
+        let tick = |change: ProposedChange| {
+            let is_ticked = change.set.iter().all(|setting| view.changes.contains(setting));
+            (change, is_ticked)
+        };
+        let of = |changes: Vec<_>| Self::Found(changes.into_iter().map(tick).collect());
+        let plain = |setting: &String| ProposedChange {
+            text: format!("Set {}.", setting.replacen('=', " to ", 1)),
+            set: vec![setting.clone()],
+            ..ProposedChange::default()
+        };
+        let rows =
+            || (!view.changes.is_empty()).then(|| of(view.changes.iter().map(plain).collect()));
+        let fixes = listed.map(of).filter(|fixes| fixes.ticked() == view.changes).or_else(rows);
+        fixes.filter(|_| !view.is_embed)
+    }
+
+    /// The list, as a link holds it.
+    pub(super) fn packed(&self) -> Option<String> {
+        let changes: Vec<_> = self.rows().iter().map(|(change, _)| change).collect();
+        (!changes.is_empty()).then(|| pack(&serde_json::json!(changes)))
+    }
+
+    fn rows(&self) -> &[(ProposedChange, bool)] {
+        if let Self::Found(changes) = self { changes } else { &[] }
+    }
+
+    /// The settings of the ticked changes, as `PATH=VALUE`.
+    pub(super) fn ticked(&self) -> Vec<String> {
+        let ticked = self.rows().iter().filter(|(_, is_ticked)| *is_ticked);
+        ticked.flat_map(|(change, _)| change.set.clone()).collect()
+    }
+
+    /// The list with one tick reversed.
+    fn toggled(&self, index: usize) -> Option<Self> {
+        let mut rows = self.rows().to_vec();
+        rows.get_mut(index)?.1 ^= true;
+        Some(Self::Found(rows))
+    }
 }
 
 /// What the reader or a worker does to the weak points.
@@ -64,10 +110,6 @@ pub enum WeakPointAction {
     Fixes(Fixes),
     /// Ticks or unticks the change with this index.
     Tick(usize),
-    /// Edits the design by the ticked changes.
-    Apply,
-    /// Closes the list of changes, and takes them out of the cells.
-    Discard,
 }
 
 pub(super) enum WeakPointsMessage {
@@ -76,12 +118,11 @@ pub(super) enum WeakPointsMessage {
     Point(Option<String>),
     Consent,
     Tested(SurveyKey, JobResult),
-    Fixes(Option<Fixes>),
     OnCanvas(bool),
 }
 
 impl WeakPoints {
-    pub(super) fn update(&mut self, message: WeakPointsMessage) -> Effects {
+    pub(super) fn update(&mut self, message: WeakPointsMessage) {
         match message {
             WeakPointsMessage::Show(key) => {
                 // The cells without the changes tell which cells those alter.
@@ -95,18 +136,7 @@ impl WeakPoints {
                     table.change().receive(result);
                 }
             }
-            WeakPointsMessage::Fixes(fixes) => {
-                let changes = match &fixes {
-                    Some(Fixes::Found(changes)) => &changes[..],
-                    _ => &[],
-                };
-                let ticked = changes.iter().filter(|(_, is_ticked)| *is_ticked);
-                let settings = ticked.flat_map(|(change, _)| change.set.clone()).collect();
-                self.fixes = fixes.map(Shared::new);
-                return effects![ViewMessage::Changes(settings)];
-            }
         }
-        Effects::new()
     }
 
     fn show(&mut self, key: &SurveyKey) {
@@ -131,22 +161,9 @@ impl WeakPoints {
         self.tables.first()
     }
 
-    pub(crate) fn fixes(&self) -> Option<&Fixes> {
-        self.fixes.as_deref()
-    }
-
     /// True while a large design waits for the reader's consent.
     pub(crate) fn awaits_consent(&self) -> bool {
         !self.has_consent && self.shown().is_some_and(|table| table.is_large())
-    }
-
-    /// The list with one tick reversed.
-    fn toggled(&self, index: usize) -> Option<Fixes> {
-        let mut fixes = self.fixes()?.clone();
-        if let Fixes::Found(changes) = &mut fixes {
-            changes.get_mut(index)?.1 ^= true;
-        }
-        Some(fixes)
     }
 }
 
@@ -157,7 +174,7 @@ impl State {
 
     /// True if the cards of the workspace have their cells.
     pub(super) fn has_cells_on_canvas(&self) -> bool {
-        self.weak_points.are_on_canvas && self.workspace.is_open() && !self.race.is_active()
+        self.weak_points.are_on_canvas && self.is_editing() && !self.race.is_active()
     }
 
     /// Those cells. None is selected.
@@ -168,11 +185,6 @@ impl State {
             .flat_map(|row| &mut row.cells)
             .for_each(|cell| cell.is_selected = false);
         Some(map)
-    }
-
-    /// True while the stage plays the incident of a cell.
-    pub(crate) fn is_watching_cell(&self) -> bool {
-        self.settings.designs().is_watching_cell()
     }
 
     /// The design whose cells the map shows.
@@ -219,105 +231,100 @@ impl State {
         WeakPointResults {
             table: self.weak_points.shown().map(|table| &**table),
             pointed: self.weak_points.pointed.as_deref(),
-            are_set_aside: has_detail || self.is_watching_cell(),
+            are_set_aside: has_detail || self.settings.mode().watched_fault().is_some(),
             awaits_consent: self.weak_points.awaits_consent(),
         }
     }
+}
 
-    pub(super) fn weak_point_effects(&self, action: WeakPointAction) -> Effects {
-        match action {
-            WeakPointAction::Open(figure) => self.open_weak_points(figure),
-            WeakPointAction::Point(cell) => effects![WeakPointsMessage::Point(cell)],
-            WeakPointAction::Select(cell) => effects![ViewMessage::Cell(Some(cell))],
-            WeakPointAction::Watch(cell) => self.watch(cell),
-            WeakPointAction::Consent => effects![WeakPointsMessage::Consent],
-            WeakPointAction::Tested(key, result) => {
-                effects![WeakPointsMessage::Tested(key, result)]
+pub(super) fn for_action(state: &State, action: WeakPointAction) -> Effects {
+    let fixes = state.settings.mode().fixes();
+    match action {
+        WeakPointAction::Open(figure) => open(state, figure),
+        WeakPointAction::Point(cell) => effects![WeakPointsMessage::Point(cell)],
+        WeakPointAction::Select(cell) => effects![ViewMessage::Cell(Some(cell))],
+        WeakPointAction::Watch(cell) => {
+            effects![EditsMessage::Enqueue(PendingChange::Command(Command::Watch(cell)))]
+        }
+        WeakPointAction::Consent => effects![WeakPointsMessage::Consent],
+        WeakPointAction::Tested(key, result) => effects![WeakPointsMessage::Tested(key, result)],
+        WeakPointAction::Fixes(next) => {
+            let is_awaited = if next == Fixes::Searching {
+                state.shows_weak_points() && !state.edits.is_busy()
+            } else {
+                fixes == Some(&Fixes::Searching)
+            };
+            if !is_awaited {
+                return Effects::new();
             }
-            WeakPointAction::Fixes(fixes) => effects![
-                WeakPointsMessage::Fixes(Some(fixes)),
-                ViewMessage::Cell(None),
-                ComparisonMessage::ForgetEarlier
-            ],
-            WeakPointAction::Tick(index) => {
-                effects![WeakPointsMessage::Fixes(self.weak_points.toggled(index))]
-            }
-            WeakPointAction::Apply => {
-                let edit = EditCommand::Change(assignments(&self.view.changes));
-                effects![EditsMessage::Enqueue(PendingChange::of(edit, Surface::Fixes))]
-            }
-            WeakPointAction::Discard => effects![WeakPointsMessage::Fixes(None)],
+            effects![SettingsMessage::Propose(next), ViewMessage::Cell(None)]
         }
+        WeakPointAction::Tick(index) => Effects::from_iter(
+            fixes.and_then(|it| it.toggled(index)).map(|it| SettingsMessage::Propose(it).into()),
+        ),
     }
+}
 
-    /// Closes whatever would hide the figure. The map of an untested design is no choice, so that links need no `figure`.
-    fn open_weak_points(&self, figure: WeakPointFigure) -> Effects {
-        let mut effects = Effects::new();
-        if self.race.is_active() {
-            effects.push(RaceMessage::Command(RaceCommand::Toggle).into());
-        }
-        if self.is_watching_cell() {
-            effects.push(EditsMessage::Enqueue(PendingChange::EndTrial(Intent::Trial)).into());
-        }
-        let is_default = figure == WeakPointFigure::Map
-            && self.screen.is_untested
-            && !self.view.predates_weak_points
-            && self.view.subject.check().is_none();
-        effects.extend(effects![
-            WorkspaceMessage::Leave,
-            StudiesMessage::Close,
-            LayoutMessage::Explore(None),
-            InspectorMessage::Select(None),
-            PanelMessage::OpenChart(None),
-            ComparisonMessage::ForgetEarlier,
-            ViewMessage::Figure(None),
-            ViewMessage::WeakPoints((!is_default).then_some(figure))
-        ]);
-        effects
-    }
+/// Closes whatever would hide the figure. The map of an untested design is no choice, so that links need no `figure`.
+fn open(state: &State, figure: WeakPointFigure) -> Effects {
+    let is_default = figure == WeakPointFigure::Map
+        && state.screen.is_untested
+        && !state.view.predates_weak_points
+        && state.view.subject.check().is_none();
+    let mut effects = effects![EditsMessage::Enqueue(PendingChange::Race(RaceCommand::Stop))];
+    effects.retain(|_| state.race.is_active());
+    let watching = std::mem::discriminant(&Activity::WatchingCell(String::new()));
+    effects.extend(effects![
+        EditsMessage::Enqueue(PendingChange::Discard(watching)),
+        EditsMessage::Enqueue(PendingChange::Editor(false)),
+        StudiesMessage::Close,
+        LayoutMessage::Explore(None),
+        InspectorMessage::Select(None),
+        PanelMessage::OpenChart(None),
+        ComparisonMessage::ForgetEarlier,
+        ViewMessage::Figure(None),
+        ViewMessage::WeakPoints((!is_default).then_some(figure))
+    ]);
+    effects
+}
 
-    fn watch(&self, cell: String) -> Effects {
-        let table = self.weak_points.shown().filter(|_| !self.edits.is_busy());
-        let Some((edit, seed)) = table.and_then(|table| table.incident_edit(&cell)) else {
-            return Effects::new();
-        };
-        effects![
-            WeakPointsMessage::Point(None),
-            ViewMessage::Cell(Some(cell)),
-            FindingsMessage::Forget,
-            PlaybackMessage::ShowDiagnosis,
-            EditsMessage::Enqueue(PendingChange::of(edit, Surface::Cell { seed }))
-        ]
-    }
+pub(super) fn watch(state: &State, cell: String) -> Effects {
+    let is_shown = |table: &&Shared<Table>| {
+        *table.key() == state.survey_key() && state.settings.mode().watched_fault().is_none()
+    };
+    let table = state.weak_points.shown().filter(is_shown);
+    let Some((incident, seed)) = table.and_then(|table| table.incident(&cell)) else {
+        return Effects::new();
+    };
+    let layer = Layer::Cell { fault: incident.fault().to_string(), seed };
+    let edit = EditCommand::Incident(state.view.changes.clone(), Box::new(incident.clone()));
+    effects![
+        WeakPointsMessage::Point(None),
+        ViewMessage::Cell(Some(cell)),
+        FindingsMessage::Forget,
+        PlaybackMessage::ShowDiagnosis,
+        EditsMessage::Prepend(PendingChange::on(layer, edit))
+    ]
+}
 
-    /// What an action that has turned `before` into this state does to the weak points.
-    pub(super) fn weak_point_consequences(&self, before: &Self) -> Vec<Message> {
-        let [design, earlier] = [self, before].map(|state| state.settings.designs().authored());
-        let mut effects = Effects::new();
-        if self.settings.origin().serial_number != before.settings.origin().serial_number {
-            return effects;
-        }
-        if design != earlier && **design != **earlier {
-            effects.push(ViewMessage::Cell(None).into());
-            // The changes were found for the earlier design, or are part of this one.
-            effects.push(WeakPointsMessage::Fixes(None).into());
-        }
-        let [step, earlier_step] = [self, before].map(|it| it.settings.lesson_position().step);
-        let has_new_incident = design.faults > earlier.faults && !self.settings.is_dragging();
-        if has_new_incident || step != earlier_step && !self.is_watching_cell() {
-            effects.extend(effects![
-                ViewMessage::WeakPoints(None),
-                WeakPointsMessage::OnCanvas(false)
-            ]);
-        }
-        if self.workspace.is_open() && !before.workspace.is_open() {
-            let was_drawn = before.weak_points.shown().is_some_and(|table| table.has_started());
-            let has_cells = before.shows_weak_points() && was_drawn;
-            effects.extend(effects![
-                WeakPointsMessage::OnCanvas(has_cells),
-                WeakPointsMessage::Fixes(None)
-            ]);
-        }
-        effects
+/// What an action that has turned `before` into `state` does to the weak points.
+pub(super) fn consequences(before: &State, state: &State) -> Effects {
+    let [design, earlier] = [state, before].map(|it| it.settings.authored());
+    let mut effects = Effects::new();
+    if state.settings.origin().serial_number != before.settings.origin().serial_number {
+        return effects;
     }
+    if design != earlier && **design != **earlier {
+        effects.push(ViewMessage::Cell(None).into());
+    }
+    let [step, earlier_step] = [state, before].map(|it| it.settings.lesson_position().step);
+    let has_new_incident = design.faults > earlier.faults && !state.settings.is_dragging();
+    if has_new_incident || step != earlier_step && state.settings.mode().watched_fault().is_none() {
+        effects.extend(effects![ViewMessage::WeakPoints(None), WeakPointsMessage::OnCanvas(false)]);
+    }
+    if state.is_editing() && !before.is_editing() {
+        let was_drawn = before.weak_points.shown().is_some_and(|table| table.has_started());
+        effects.push(WeakPointsMessage::OnCanvas(before.shows_weak_points() && was_drawn).into());
+    }
+    effects
 }

@@ -1,13 +1,13 @@
 //! The workspace, in which a design is edited as a diagram or as text.
 
 use netsplit_scenario::scenario::DIAGRAM;
-use netsplit_session::session::OpenedLink;
 
 use super::DockAction;
 use super::message::{
-    Effects, ErrorsMessage, FindingsMessage, InspectorMessage, LayoutMessage, Message,
-    PlaybackMessage, ViewMessage, effects,
+    Effects, ErrorsMessage, FindingsMessage, InspectorMessage, LayoutMessage, PlaybackMessage,
+    SettingsMessage, ViewMessage, effects,
 };
+use super::mode::Mode;
 use crate::ui::shared::Shared;
 
 const INVALID_DRAFT_MESSAGE: &str =
@@ -15,8 +15,8 @@ const INVALID_DRAFT_MESSAGE: &str =
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Workspace {
-    /// Notes about the last diagram edit; `None` while the workspace is closed.
-    notes: Option<Shared<Vec<String>>>,
+    /// Notes about the last diagram edit.
+    notes: Shared<Vec<String>>,
     /// The number of actions so far that discarded edits. Autosave keeps the version from before each such action.
     checkpoint_count: u32,
     /// True if the text is shown beside the canvas.
@@ -24,10 +24,8 @@ pub(crate) struct Workspace {
 }
 
 pub(super) enum WorkspaceMessage {
-    /// Opens or closes the workspace, and stays on the architecture diagram.
-    Toggle(bool),
-    /// Closes the workspace if it is open, and returns to the default figure.
-    Leave,
+    /// The workspace has opened or closed, for this mode.
+    Toggled(Mode),
     ShowText(bool),
     Checkpoint,
     /// A diagram edit was applied, and did what these sentences say beyond what was asked.
@@ -41,35 +39,31 @@ pub(super) enum WorkspaceMessage {
 }
 
 impl Workspace {
-    /// The state after another scenario opens. Opening a lab closes the workspace.
-    pub(super) fn reopened(&self, link: &OpenedLink) -> Self {
-        Self { notes: (self.is_open() && link.lab.is_none()).then(Shared::default), ..*self }
+    /// The state after another scenario opens.
+    pub(super) fn reopened(&self) -> Self {
+        Self { notes: Shared::default(), ..*self }
     }
 
     pub(super) fn update(&mut self, message: WorkspaceMessage) -> Effects {
         match message {
-            WorkspaceMessage::Toggle(is_open) => {
-                self.notes = is_open.then(Shared::default);
-                return effects![
-                    InspectorMessage::Dock(DockAction::Close),
-                    ViewMessage::Figure(Some(DIAGRAM.to_owned())),
-                    PlaybackMessage::Release,
-                    FindingsMessage::Forget,
-                    Message::Adopt
-                ];
-            }
-            WorkspaceMessage::Leave => {
-                return Effects::from_iter(
-                    self.notes.take().map(|_| ViewMessage::Figure(None).into()),
-                );
+            WorkspaceMessage::Toggled(mode) => {
+                self.notes = Shared::default();
+                let mut effects = effects![InspectorMessage::Dock(DockAction::Close)];
+                // Done stays on the architecture diagram.
+                if mode != Mode::Viewing {
+                    let figure = mode.is_editing().then(|| DIAGRAM.to_owned());
+                    effects.push(ViewMessage::Figure(figure).into());
+                }
+                effects.extend(effects![PlaybackMessage::Release, FindingsMessage::Forget]);
+                return effects;
             }
             WorkspaceMessage::ShowText(is_shown) => self.shows_text = is_shown,
             WorkspaceMessage::Checkpoint => self.checkpoint_count += 1,
             WorkspaceMessage::Edited(mut notes) => {
                 notes.last_mut().into_iter().for_each(|note| *note += " Undo restores everything.");
-                self.notes = self.is_open().then(|| Shared::new(notes));
+                self.notes = Shared::new(notes);
             }
-            WorkspaceMessage::EditRefused(problems) => self.notes = Some(Shared::new(problems)),
+            WorkspaceMessage::EditRefused(problems) => self.notes = Shared::new(problems),
             WorkspaceMessage::Typed { is_valid } => {
                 self.shows_text = true;
                 if is_valid {
@@ -79,7 +73,7 @@ impl Workspace {
             WorkspaceMessage::DraftBlocksChange => {
                 self.shows_text = true;
                 return effects![
-                    WorkspaceMessage::Toggle(true),
+                    SettingsMessage::Editor(true),
                     LayoutMessage::ShowDialog(None),
                     ErrorsMessage::Report(INVALID_DRAFT_MESSAGE.to_owned())
                 ];
@@ -88,12 +82,8 @@ impl Workspace {
         Effects::new()
     }
 
-    pub(crate) fn is_open(&self) -> bool {
-        self.notes.is_some()
-    }
-
-    pub(crate) fn notes(&self) -> Option<&Shared<Vec<String>>> {
-        self.notes.as_ref()
+    pub(crate) fn notes(&self) -> &[String] {
+        &self.notes
     }
 
     pub(crate) fn checkpoint_count(&self) -> u32 {

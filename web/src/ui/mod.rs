@@ -2,6 +2,7 @@
 
 pub(crate) mod copy;
 pub(crate) mod dock;
+pub(crate) mod double_click;
 pub(crate) mod first_paint;
 pub(crate) mod fitted;
 pub(crate) mod focus;

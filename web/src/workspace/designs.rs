@@ -24,11 +24,12 @@ pub(crate) fn autosave_element(state: &State) -> Html {
     // Opening a design takes several steps, so do not save it until they have all finished.
     let is_loaded = !state.edits.is_opening();
     let design = (is_loaded && SavedContent::of(state).is_stored()).then(|| {
-        let version = origin.version.borrow().clone();
+        let [opening, paste] = SavedContent::of(state).identity();
+        let version = origin.version.borrow().clone().filter(|_| paste == 0);
         let checkpoints = state.workspace.checkpoint_count();
-        json!({ "opening": origin.serial_number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "isTrying": state.settings.designs().differ(), "content": SavedContent::of(state).json() }).to_string()
+        json!({ "opening": opening, "paste": paste, "version": version, "checkpoints": checkpoints, "isEditing": state.is_editing(), "isTrying": state.settings.is_testing(), "content": SavedContent::of(state).json() }).to_string()
     });
-    html! { if design.is_some() || state.workspace.is_open() { <Autosave {design} /> } }
+    html! { if design.is_some() || state.is_editing() { <Autosave {design} /> } }
 }
 
 #[derive(Properties, PartialEq)]
@@ -77,7 +78,7 @@ pub(crate) fn use_resume(state: &StateHandle, is_enabled: bool) {
                 && !SavedContent::of(&state).is_stored()
                 && !state.edits.is_busy();
             if let Some(saved) = saved.filter(|_| is_untouched) {
-                let is_already_open = state.design().json() == saved.scenario.trim_end();
+                let is_already_open = state.settings.authored().json() == saved.scenario.trim_end();
                 saved.open((!is_already_open).then_some(HistoryMode::Replace), &state.dispatcher());
             }
         });
@@ -101,6 +102,7 @@ impl SavedDesign {
             ownership: Ownership {
                 text: field("text"),
                 version: field("id"),
+                name: field("title").unwrap_or_default(),
                 opens_workspace: version["isEditing"] != false,
             },
             restore_draft: match field("draft") {

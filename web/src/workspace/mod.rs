@@ -36,7 +36,7 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
     let failed_fields = state.edits.field_inputs().iter().filter(|entry| {
         ["title", "claim", "label", "positions"].iter().any(|key| entry.name.ends_with(key))
     });
-    let messages = state.workspace.notes().into_iter().flat_map(|messages| messages.iter());
+    let messages = state.workspace.notes().iter();
     let messages: Vec<_> =
         messages.chain(failed_fields.filter_map(|entry| entry.problem.as_ref())).collect();
     html! {

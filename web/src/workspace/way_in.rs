@@ -14,7 +14,7 @@ const EXAMPLE: &str = "examples/parcels.yaml";
 
 /// The home page's invitation. Other screens have none.
 pub(crate) fn invitation(state: &StateHandle) -> Html {
-    if !state.lesson.is_home(&state.settings) || state.view.is_embed || state.workspace.is_open() {
+    if !state.lesson.is_home(&state.settings) || state.view.is_embed || state.is_editing() {
         return Html::default();
     }
     let dispatch = state.dispatcher();

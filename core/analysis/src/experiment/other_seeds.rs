@@ -18,6 +18,7 @@ use netsplit_engine::plan::{Plan, PlannedFault, Slo};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_scenario::assumptions::{custom_document, is_cost};
+use netsplit_scenario::cause::Harm;
 use netsplit_scenario::evaluation::accounting::is_accounting;
 use netsplit_scenario::evaluation::{self, confidence};
 use netsplit_scenario::results::Declaration;
@@ -50,7 +51,13 @@ struct Question {
     /// Its result on the first seed.
     result: ObjectiveResult,
     /// The first further seed on which it fails, with the result there.
-    failure: Option<(u32, String)>,
+    failure: Option<Failure>,
+}
+
+struct Failure {
+    seed: u32,
+    says: String,
+    value: Option<f64>,
 }
 
 /// The results that further seeds have settled.
@@ -135,7 +142,8 @@ impl SeedCheck {
             let has_passed = result.holds == CheckOutcome::Yes;
             let conclusion = question.conclusion(self);
             let failure = question.failure.as_ref().filter(|_| conclusion.is_some());
-            result.failing_seed = failure.map(|(seed, _)| *seed);
+            result.failing_seed = failure.map(|it| it.seed);
+            result.failing_value = failure.and_then(|it| it.value);
             let warning = match conclusion {
                 Some((CheckOutcome::No, doubt)) => {
                     (result.holds, result.says) = (CheckOutcome::No, doubt.text.clone());
@@ -185,7 +193,12 @@ impl SeedCheck {
                 }
             };
             if result.holds == CheckOutcome::No {
-                question.failure.get_or_insert((seed, result.says));
+                let id = Harm::metric_of_verdict(goal.id()).unwrap_or(goal.id());
+                let value = evaluation::measure(&facts, Some(&[id]))
+                    .iter()
+                    .find(|it| it.id == id)
+                    .and_then(|it| it.value);
+                question.failure.get_or_insert(Failure { seed, says: result.says, value });
             }
         }
         for verdict in verdicts.into_iter().filter(|verdict| verdict.holds == CheckOutcome::No) {
@@ -208,7 +221,7 @@ impl Question {
     /// The outcome and its reason after the seeds so far, unless they leave the result as it is.
     fn conclusion(&self, check: &SeedCheck) -> Option<(CheckOutcome, Caveat)> {
         let (tried, plan) = (check.tried, &*check.plan);
-        let failure = self.failure.as_ref().map(|(seed, says)| failure_text(*seed, says));
+        let failure = self.failure.as_ref().map(|it| failure_text(it.seed, &it.says));
         let (holds, code, text) = match self.reason {
             _ if check.max_tries == 0 => (
                 CheckOutcome::Undecided,

@@ -15,7 +15,7 @@ use super::Source;
 const MAX_ITEMS: usize = 100;
 
 /// The link parameters that `screen` takes. Authors rarely write them, so they share one line.
-pub(super) const SCREEN_PARAMETERS: [&str; 16] = [
+pub(super) const SCREEN_PARAMETERS: [&str; 17] = [
     "intro",
     "in-step",
     "answer",
@@ -23,6 +23,7 @@ pub(super) const SCREEN_PARAMETERS: [&str; 16] = [
     "tile",
     "cell",
     "changes",
+    "proposed",
     "example",
     "follow",
     "acted",

@@ -90,7 +90,15 @@ pub(super) fn resolve(
         height: keys.height,
         phone_height: keys.phone_height,
         max_height: keys.max_height,
-        hide: keys.hide.clone(),
+        hide: keys
+            .hide
+            .iter()
+            .filter(|word| {
+                EmbedPart::named(word)
+                    .is_some_and(|part| part.is_hidden_beside(keys.caption.as_deref()))
+            })
+            .cloned()
+            .collect(),
         variants,
         steps: steps.len(),
         cases,

@@ -2,6 +2,7 @@
 
 use netsplit_base::collections::SortedSet;
 use netsplit_labs::link::Link;
+use netsplit_labs::link::tracking::without_punctuation;
 use pulldown_cmark::{Event, Parser, Tag};
 use quick_xml::escape::unescape;
 use serde_json::Value;
@@ -56,15 +57,6 @@ pub(super) fn links_in(text: &str) -> Vec<String> {
         .filter_map(|address| own_link(address))
         .filter(|link| seen.insert(link.clone()))
         .collect()
-}
-
-/// A word of a sentence without the marks around it. A link may end in `exp(2ms)`.
-fn without_punctuation(word: &str) -> &str {
-    let word = word.trim_start_matches(['<', '(', '`', '"', '\'', '*']);
-    let word = word.trim_end_matches(['>', '`', '"', '\'', '*', '.', ',', ';', ':', '!']);
-    word.strip_suffix(')')
-        .filter(|rest| rest.matches('(').count() == rest.matches(')').count())
-        .unwrap_or(word)
 }
 
 /// The query and fragment of an address that names a scenario. An embed's address opens as a whole page.

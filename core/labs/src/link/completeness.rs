@@ -5,12 +5,12 @@
 //! | a whole scenario | `e`, and has no `lab` | the fragment, whose DEFLATE stream marks its own end |
 //! | a lab with further parameters | `lab`, then `START` | `END` |
 //!
-//! There is no checksum, so that people can edit a link. A link without such a beginning needs no end.
+//! Only the fragment has a checksum, so that people can edit the parameters. A link without such a beginning needs no end.
 
 use netsplit_base::params::Issue;
 
 use super::packed::check_not_truncated;
-use super::tracking::without_tracking;
+use super::tracking::as_sent;
 
 /// The parameter that announces [`END`].
 pub(super) const START: (&str, &str) = ("v", "2");
@@ -33,13 +33,13 @@ pub(super) fn is_boundary(name: &str, value: &str) -> bool {
 /// # Errors
 /// If the link was cut off, and so describes no run.
 pub fn check_complete(query: &str, fragment: &str) -> Result<(), Issue> {
-    let fragment = without_tracking(fragment, &[]);
+    let fragment = as_sent(fragment, &[]);
     let fragment = fragment.trim_start_matches('#');
     if let Some(packed) = fragment.strip_prefix("s1=") {
         return check_not_truncated(packed)
             .map_err(|issue| Issue { path: "s1".to_owned(), ..issue });
     }
-    let query = without_tracking(query, &[]);
+    let query = as_sent(query, &[]);
     let pairs: Vec<_> = form_urlencoded::parse(query.trim_start_matches('?').as_bytes()).collect();
     let has = |wanted: &str| pairs.iter().any(|(name, _)| name == wanted);
     if has("e") && !has("lab") && "s1".starts_with(fragment) {

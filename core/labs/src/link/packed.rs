@@ -81,14 +81,27 @@ pub fn pack(value: &Value) -> String {
 /// Ends the text of a lab, because a packed link has no field for its origin. It is JSON whitespace, so every other reader gets a plain copy.
 const LAB_MARK: &str = "\t";
 
-/// Like [`pack`], but a lab stays a lab.
+/// Starts a text whose stream is followed by its checksum. It is JSON whitespace too.
+const CHECKSUM_MARK: &str = "\r";
+
+/// Like [`pack`], but a lab stays a lab, and a [`checksum`] follows the DEFLATE stream.
 pub(super) fn pack_scenario(document: &Document) -> String {
     let ScenarioText { json, is_lab } = document.into();
-    pack_text(&[&*json, if is_lab { LAB_MARK } else { "" }].concat())
+    let stream = deflate(&[CHECKSUM_MARK, &*json, if is_lab { LAB_MARK } else { "" }].concat());
+    BASE64.encode([&stream[..], &checksum(&stream)].concat())
+}
+
+/// Adler-32 detects any one wrong character. Links of earlier releases have no checksum.
+fn checksum(stream: &[u8]) -> [u8; 4] {
+    miniz_oxide::mz_adler32_oxide(miniz_oxide::MZ_ADLER32_INIT, stream).to_be_bytes()
+}
+
+fn deflate(text: &str) -> Vec<u8> {
+    miniz_oxide::deflate::compress_to_vec(text.as_bytes(), 9)
 }
 
 fn pack_text(text: &str) -> String {
-    BASE64.encode(miniz_oxide::deflate::compress_to_vec(text.as_bytes(), 9))
+    BASE64.encode(deflate(text))
 }
 
 /// Decodes the output of [`pack`].
@@ -122,7 +135,7 @@ fn unpack_bytes(packed: &str) -> Result<Vec<u8>, UnpackError> {
     inflate_bounded(&bytes, dictionary.as_bytes())
 }
 
-/// Decompresses the data, rejecting truncated input and trailing bytes.
+/// Decompresses the data, rejecting truncated input, a wrong checksum and trailing bytes.
 fn inflate_bounded(bytes: &[u8], dictionary: &[u8]) -> Result<Vec<u8>, UnpackError> {
     let flags = inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
     let mut inflater = Box::<DecompressorOxide>::default();
@@ -136,12 +149,18 @@ fn inflate_bounded(bytes: &[u8], dictionary: &[u8]) -> Result<Vec<u8>, UnpackErr
             decompress(&mut inflater, rest, &mut text, bytes_written, flags);
         (bytes_read, bytes_written) = (bytes_read + consumed, bytes_written + produced);
         match status {
-            TINFLStatus::Done if bytes_read < bytes.len() => {
-                return Err(UnpackError::ExtraBytes(bytes.len() - bytes_read));
-            }
             TINFLStatus::Done => {
                 text.truncate(bytes_written);
-                return Ok(text.split_off(dictionary.len()));
+                let text = text.split_off(dictionary.len());
+                let (stream, mut rest) = bytes.split_at(bytes_read);
+                if text.starts_with(CHECKSUM_MARK.as_bytes()) {
+                    rest = rest.strip_prefix(&checksum(stream)).ok_or(UnpackError::Damaged)?;
+                }
+                return if rest.is_empty() {
+                    Ok(text)
+                } else {
+                    Err(UnpackError::ExtraBytes(rest.len()))
+                };
             }
             TINFLStatus::HasMoreOutput if text.len() < MAX_UNPACKED_BYTES => {
                 text.resize(text.len().saturating_mul(2).min(MAX_UNPACKED_BYTES), 0);
@@ -164,6 +183,17 @@ mod tests {
         assert!(bomb.len() < 100_000);
         let error = unpack(&bomb).unwrap_err().to_string();
         assert!(error.contains("decompresses to at most"), "{error}");
+    }
+
+    #[test]
+    fn any_one_wrong_character_of_a_scenario_is_noticed() {
+        let packed = pack_scenario(&crate::presets::first().document());
+        for index in 0..packed.len() {
+            let mut damaged = packed.clone();
+            let other = if &packed[index..=index] == "A" { "g" } else { "A" };
+            damaged.replace_range(index..=index, other);
+            assert!(unpack_bytes(&damaged).is_err(), "{index}");
+        }
     }
 
     #[test]

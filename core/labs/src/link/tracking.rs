@@ -1,4 +1,4 @@
-//! The tracking parameters that newsletters, social sites and analytics tools append to a link.
+//! What a link picks up on its way: tracking parameters, HTML escapes, and the punctuation of a sentence.
 
 const PREFIXES: &[&str] = &["utm_", "mtm_", "pk_", "hsa_", "gad_", "vero_", "oly_", "_hs", "__hs"];
 
@@ -9,16 +9,46 @@ const NAMES: &[&str] = &[
     "_bhlid", "_kx", "__s", "s_cid", "xtor", "_ga", "_gl", "ref", "ref_src", "ref_url",
 ];
 
+const SEPARATORS: [char; 3] = ['?', '&', '#'];
+
+/// The marks that may follow a link in a sentence, also as a browser escapes them.
+const MARKS: [&str; 13] = [".", ",", ";", ":", "!", "\"", "'", "`", "*", ">", "%22", "%3E", "%60"];
+
+/// The parameters whose value is prose, by the end of their names.
+const PROSE: [&str; 8] =
+    ["heading", "caption", "fix", "name-a", "name-b", "title", "label", "claim"];
+
+/// Removes the marks and unmatched brackets after a link's last parameter. A value may end in `exp(2ms)`, and prose in a full stop.
+pub fn without_punctuation(mut link: &str) -> &str {
+    let start = link.rfind(SEPARATORS).map_or(0, |index| index + 1);
+    let (name, value) = link[start..].split_once('=').unwrap_or_default();
+    let is_prose = PROSE.iter().any(|end| name.ends_with(end)) || value.contains(['+', ' ']);
+    loop {
+        let pair = &link[start..];
+        let is_unmatched =
+            |[open, close]: &[char; 2]| pair.matches(*open).count() < pair.matches(*close).count();
+        let mut brackets = [['(', ')'], ['[', ']']].into_iter().filter(is_unmatched);
+        let mut marks = MARKS.iter().filter(|mark| !(is_prose && ".,;:!'".contains(*mark)));
+        let shorter = brackets.find_map(|[_, close]| link.strip_suffix(close));
+        // `changed-from=.` has a meaning.
+        match shorter.or_else(|| marks.find_map(|mark| link.strip_suffix(mark))) {
+            Some(rest) if !rest.ends_with('=') && rest.len() > start => link = rest,
+            _ => return link,
+        }
+    }
+}
+
 /// True if `name` is a common tracking parameter.
 pub fn is_tracking_name(name: &str) -> bool {
     PREFIXES.iter().any(|prefix| name.starts_with(prefix)) || NAMES.contains(&name)
 }
 
-/// Removes the tracking parameters from a URL, a query or a fragment, except those named in `controls`.
+/// A URL, a query or a fragment as its sender wrote it. Tracking parameters stay if `controls` names them.
 ///
 /// Some tools append them as text, so they may follow a second `?`, or the fragment.
-pub fn without_tracking(text: &str, controls: &[&str]) -> String {
-    const SEPARATORS: [char; 3] = ['?', '&', '#'];
+pub fn as_sent(text: &str, controls: &[&str]) -> String {
+    let text = text.replace("&amp;", "&");
+    let text = without_punctuation(&text);
     let mut kept = String::new();
     let mut start = 0;
     for end in text.match_indices(SEPARATORS).map(|(at, _)| at).chain([text.len()]) {
@@ -49,6 +79,26 @@ mod tests {
             (&packed, &format!("{packed}?utm_source=news&utm_medium=email")),
         ] {
             assert_eq!(Link::follow(tracked), Ok(Link::follow(clean).unwrap()), "{tracked}");
+        }
+    }
+
+    #[test]
+    fn a_link_opens_at_the_end_of_a_sentence_and_with_escaped_ampersands() {
+        let packed = Link { seed: 3, ..Link::to(presets::first().document()) }.address();
+        for link in [
+            &packed,
+            "?lab=quorum",
+            "?lab=start&v=2&seed=3&end",
+            "?lab=start&network.latency=exp(2ms)",
+        ] {
+            let escaped = link.replace('&', "&amp;");
+            for sent in [".", ")", ").", ".)", "],", "%22%3E"].map(|end| escaped.clone() + end) {
+                assert_eq!(Link::follow(&sent), Ok(Link::follow(link).unwrap()), "{sent}");
+            }
+        }
+        for (name, value) in [("caption", "Look."), ("changed-from", ".")] {
+            let link = Link::follow(&format!("?lab=start&{name}={value}")).unwrap();
+            assert_eq!(link.shown(name), Some(value));
         }
     }
 

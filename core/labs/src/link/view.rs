@@ -26,7 +26,7 @@ pub const LONGEST_NAME: usize = 40;
 pub const LONGEST_STATEMENT: usize = 400;
 
 /// The view settings that were added after the first release. A scenario's controls may have the same names.
-pub const UNRESERVED_VIEW_NAMES: [&str; 25] = [
+pub const UNRESERVED_VIEW_NAMES: [&str; 26] = [
     "stretch",
     "proof",
     "chart",
@@ -44,6 +44,7 @@ pub const UNRESERVED_VIEW_NAMES: [&str; 25] = [
     "tile",
     "cell",
     "changes",
+    "proposed",
     "caption",
     "hide",
     INTRO,

@@ -79,6 +79,24 @@ pub fn search_with_keywords<'a>(
     (approximate, is_approximate)
 }
 
+/// The id and the title of each challenge that `query` matches, best first.
+pub fn search_challenges(query: &str) -> Vec<(&'static str, &'static str)> {
+    let paths = super::learning_paths().iter();
+    let all: Vec<_> =
+        paths.flat_map(|path| path.challenges.iter().map(move |it| (path, *it))).collect();
+    let entries = all.iter().map(|(path, (id, title))| GalleryEntry {
+        id: (*id).to_owned(),
+        title: (*title).to_owned(),
+        claim: format!("{} challenges", path.title),
+        ..GalleryEntry::default()
+    });
+    let entries: Vec<_> = entries.collect();
+    let (found, is_approximate) = search(&entries, query);
+    let challenge =
+        |entry: &GalleryEntry| all.iter().find(|(_, it)| it.0 == entry.id).map(|it| it.1);
+    found.into_iter().filter(|_| !is_approximate).filter_map(challenge).collect()
+}
+
 /// Splits a text into words and removes the stop words, unless that would leave no word.
 fn significant_words(text: &str) -> Vec<&str> {
     let tokens: Vec<&str> = tokenize(text).filter(|word| !word.is_empty()).collect();

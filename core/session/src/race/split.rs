@@ -15,7 +15,6 @@ use super::conditions::{is_condition, is_design_control, sets};
 use super::differences::Differences;
 use super::fix::PendingFix;
 use super::lineup::design_of;
-use crate::session::edit_command::carried;
 use crate::session::{Design, Documents, EditCommand};
 
 /// More choices would not fit on one line.
@@ -31,8 +30,6 @@ pub enum Split {
     PreviousRun(Vec<ScenarioText>),
     /// The current design, and that design with a fix.
     Fix(PendingFix),
-    /// The current design, and that design with the change from one scenario to another, given as JSON.
-    Carried([String; 2]),
     /// The current design with each of two sets of overrides.
     Overrides([Vec<(String, String)>; 2]),
     /// Two whole scenarios, as JSON.
@@ -82,7 +79,6 @@ impl SplitRequest {
             Split::Overrides([a, b]) => [overridden(&current, a)?, overridden(&current, b)?],
             Split::PreviousRun(versions) => [previous_run(versions, &current, documents), current],
             Split::Fix(fix) => [current.clone(), fix.apply(&current, documents)?],
-            Split::Carried(change) => [current.clone(), carried(change, &current)?],
             Split::LastChange(versions) => {
                 let mut earlier = versions.iter().filter_map(|text| documents.parse(text).ok());
                 if let Some(before) = earlier.find_map(|old| earlier_design(&old, &current)) {

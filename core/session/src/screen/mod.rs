@@ -401,7 +401,7 @@ fn belongs_to_loop(statement: &Statement, topic: Option<&StatementTopic>, view: 
     }
 }
 
-/// The numbers that the link or the reader has chosen, or else those of the answer, the page or the finding; then those that are `stated`.
+/// The numbers that the link or the reader has chosen, or else those of the answer, the page or the finding; then those that are `stated`, and those of failed SLOs.
 fn numbers(
     view: &View,
     lesson: &Lesson<'_>,
@@ -439,9 +439,19 @@ fn numbers(
         ids.truncate(1);
         ids.retain(|id| stated.len() < 2 || stated.contains(id));
     }
-    ids.extend(stated);
-    if view.tiles.is_none() && ids.iter().any(|id| answer_topics.contains(id)) {
+    if view.tiles.is_none() && ids.iter().chain(&stated).any(|id| answer_topics.contains(id)) {
         ids.retain(|id| answer_topics.contains(id));
     }
+    ids.extend(stated);
+    // An embed's author may leave a number out, and a quiz may ask for it.
+    if lesson.venue == Venue::Lesson && !(view.is_embed && view.tiles.is_some()) {
+        ids.extend(summaries.iter().flat_map(|summary| failed_slo_metrics(summary)));
+    }
     if view.tiles.is_none() { results.in_usual_places(distinct(ids)) } else { distinct(ids) }
+}
+
+fn failed_slo_metrics(summary: &Summary) -> Vec<String> {
+    let checks = checks(summary);
+    let is_failed = |metric: &&Metric| checks.iter().any(|it| it.is_slo && it.fails_on(metric));
+    summary.metrics.iter().filter(is_failed).map(|metric| metric.id.clone()).collect()
 }

@@ -84,6 +84,9 @@ pub struct Design {
     pub(crate) has_opening_time: bool,
     #[serde(default)]
     pub(super) side_effects: Vec<String>,
+    /// True if the slider that made this design has moved other settings too, as N does with R.
+    #[serde(default)]
+    pub has_followers: bool,
     #[serde(skip)]
     slider_parts: OnceLock<Option<Arc<SliderParts>>>,
 }
@@ -165,6 +168,7 @@ impl Design {
             first_moment: scenario.first_moment(),
             has_opening_time: scenario.story.opens_at.is_some(),
             side_effects: Vec::new(),
+            has_followers: false,
             slider_parts: OnceLock::new(),
         }))
     }

@@ -46,8 +46,10 @@ pub enum EditCommand {
     Intervene(String, f64),
     /// Removes the fault with this index.
     Remove(u32),
-    /// Makes the change from one scenario to another, given as JSON.
-    Carry([String; 2]),
+    /// Makes the change from one scenario to another, given as JSON, except at these paths.
+    Carry([String; 2], Vec<String>),
+    /// Adds a fault, given as JSON.
+    AddFault(String),
     /// Makes these changes, given as `PATH=VALUE`, and replaces the scenario's incidents with that of a cell of its weak points.
     Incident(Vec<String>, Box<Incident>),
 }
@@ -112,7 +114,7 @@ impl EditRequest {
             EditCommand::Try(index) => {
                 (step_document(&*current()?, &*documents.parse(&self.original)?, *index)?, None)
             }
-            EditCommand::Carry(change) => (carried(change, &*current()?)?, None),
+            EditCommand::Carry(change, except) => (carried(change, except, &*current()?)?, None),
             EditCommand::Incident(changes, incident) => {
                 (incident_scenario(&*current()?, changes, incident)?, None)
             }
@@ -121,31 +123,34 @@ impl EditRequest {
                 let plan = runner::plan(&document)?;
                 (document, Some(plan.into()))
             }
-            EditCommand::Set(name, text) => self.set((name, text), &*current()?, store)?,
+            EditCommand::Set(name, text) => {
+                return self.set((name, text), documents, store).map(EditResult::Changed);
+            }
             setting => (setting.apply_for_seed(&*current()?, self.seed, store)?, None),
         };
         design_of(document, plan).map(EditResult::Changed)
     }
 
-    /// Sets one value, and plans the result unless it is invalid.
+    /// Sets one value, and the settings that must follow it.
     fn set(
         &self,
         (name, text): (&str, &str),
-        before: &Document,
+        documents: &Documents,
         store: &RunStore,
-    ) -> Result<(Document, Option<Arc<Plan>>), Issues> {
-        let command = EditCommand::Set(name.to_owned(), text.to_owned());
-        let document = command.apply_for_seed(before, self.seed, store)?;
-        Ok(match runner::plan(&document) {
-            Ok(plan) => (document, Some(plan.into())),
-            Err(issues) => match with_followers(before, (name, text), issues)? {
-                Some(mut followed) => {
-                    message_fault::update(before, &mut followed, self.seed, store)?;
-                    (followed, None)
-                }
-                None => (document, None),
-            },
-        })
+    ) -> Result<Arc<Design>, Issues> {
+        let before = &*documents.parse(&self.scenario)?;
+        let mut document = self.command.apply_for_seed(before, self.seed, store)?;
+        let mut has_followers = !bounded_controls(before, name, text).is_empty();
+        let plan = runner::plan(&document);
+        if let Err(issues) = &plan
+            && let Some(followed) = with_followers(before, (name, text), issues.clone())?
+        {
+            (document, has_followers) = (followed, true);
+            message_fault::update(before, &mut document, self.seed, store)?;
+        }
+        let mut design = self.design_of(document, plan.ok().map(Arc::new), documents)?;
+        Arc::make_mut(&mut design).has_followers = has_followers;
+        Ok(design)
     }
 
     /// Validates and caches the edited document.
@@ -201,23 +206,29 @@ impl EditCommand {
                 Ok(())
             }
             Self::Intervene(fault, at) => inject_fault(document, fault, *at),
+            Self::AddFault(fault) => {
+                document.intervene(read_json(fault.as_bytes())?);
+                Ok(())
+            }
             Self::Remove(index) => remove_fault(document, *index),
             Self::Open(_)
             | Self::Edit(_)
             | Self::Write(_)
             | Self::Try(_)
-            | Self::Carry(_)
+            | Self::Carry(..)
             | Self::Incident(..) => Ok(()),
         })
     }
 }
 
 /// Repeats the change from `before` to `after` on `design`. Nothing else that tells `before` from `design` comes along.
-pub(crate) fn carried(
+fn carried(
     [before, after]: &[String; 2],
+    except: &[String],
     design: &Document,
 ) -> Result<Document, Issues> {
-    let merged = carry(&Document::parse(before)?, &Document::parse(after)?, design);
+    let is_carried = |path: &str| except.iter().all(|other| other != path);
+    let merged = carry(&Document::parse(before)?, &Document::parse(after)?, design, &is_carried);
     if !merged.skipped.is_empty() {
         let problem =
             "The change was not saved, because it fits only the design that is being tested.";

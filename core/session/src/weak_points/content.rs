@@ -15,7 +15,6 @@ use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Sentence;
 
 use super::WeakPoints;
-use crate::session::EditCommand;
 
 /// The fraction of a cell's bar from which a change of its length is easy to see.
 const VISIBLE_SHARE: f64 = 0.1;
@@ -184,12 +183,11 @@ impl WeakPoints {
         Some(LoadLimit { breaks: limit.breaks, label, text: limit.text.to_string() })
     }
 
-    /// The edit that gives the design the incident of the cell with this id, and the seed that shows its harm.
-    pub fn incident_edit(&self, id: &str) -> Option<(EditCommand, u32)> {
+    /// The incident of the cell with this id, and the seed that shows its harm.
+    pub fn incident(&self, id: &str) -> Option<(&Incident, u32)> {
         let index = self.index_of(id)?;
         let listed = (&self.design.as_ref()?.incidents[index as usize], self.key.seed);
-        let (incident, seed) = self.cell(index).map_or(listed, |cell| (&cell.incident, cell.seed));
-        Some((EditCommand::Incident(self.key.changes.clone(), Box::new(incident.clone())), seed))
+        Some(self.cell(index).map_or(listed, |cell| (&cell.incident, cell.seed)))
     }
 
     /// The headline and the table for a design doc. Each cell links to its run on the site at `site`.

@@ -45,7 +45,7 @@ impl SurveyKey {
 }
 
 /// A change that Find fixes proposes.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct ProposedChange {
     /// The advice.
     pub text: String,

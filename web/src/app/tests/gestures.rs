@@ -15,12 +15,12 @@ fn home() -> Rc<State> {
         ..Environment::default()
     };
     let link = OpenedLink::of(&Link::open("lab=start", "")).unwrap();
-    finish_runs(Rc::new(State::start(&link, environment)).process_requests())
+    finish_runs(start(&link, environment))
 }
 
 #[test]
 fn the_home_page_offers_latency_then_the_error_rate_and_then_the_cure() {
-    let names: Vec<_> = home().shown_controls().into_iter().map(|control| control.name).collect();
+    let names: Vec<_> = home().sliders().shown().into_iter().map(|control| control.name).collect();
     assert_eq!(names, ["latency", "global.errors", "attempts"]);
 }
 
@@ -98,14 +98,14 @@ fn one_change_on_the_home_page_gives_a_short_link() {
 #[test]
 fn the_home_page_outlasts_its_first_click_and_leads_with_an_effective_slider() {
     let state = home();
-    let sliders = state.shown_controls();
+    let sliders = state.sliders().shown();
     assert_eq!(sliders[0].name, "latency");
     let clicked = state.after(Action::Step(Step::Introduction(0)));
     assert!(clicked.lesson.is_home(&clicked.settings));
-    assert_eq!(clicked.shown_controls(), sliders);
+    assert_eq!(clicked.sliders().shown(), sliders);
     let stepped = clicked.after(Action::Step(Step::Try(0)));
     assert!(!stepped.lesson.is_home(&stepped.settings));
-    assert_eq!(stepped.shown_controls()[0].name, "attempts");
+    assert_eq!(stepped.sliders().shown()[0].name, "attempts");
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn three_clicks_in_any_order_give_a_connected_design() {
             // Quick clicks all arrive before the worker has added the first node.
             let quick = kinds
                 .iter()
-                .fold(Rc::clone(&blank), |state, kind| state.reduce(palette_click(&blank, kind)));
+                .fold(Rc::clone(&blank), |state, kind| state.post(palette_click(&blank, kind)));
             for state in [quick.process_requests(), click_all(blank, &kinds)] {
                 let calls = calls(&state);
                 for wanted in ["users->balancer", "balancer->service", "service->cache", "->store"]

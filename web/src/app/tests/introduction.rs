@@ -38,7 +38,7 @@ fn open_lab(address: &str) -> Rc<State> {
 }
 
 fn control_names(state: &State) -> Vec<String> {
-    state.shown_controls().into_iter().map(|control| control.name).collect()
+    state.sliders().shown().into_iter().map(|control| control.name).collect()
 }
 
 #[test]
@@ -84,9 +84,13 @@ fn a_page_has_its_own_stage_and_next_leads_to_the_lab() {
     assert_eq!(question.design().text(), question.settings.original().text());
     assert_eq!(written(&question), Some("Opening."));
     assert_eq!(written(&open_lab(&address_bar_link(&question))), Some("Opening."));
-    let undone = settle(question.after(Action::Undo));
-    assert_eq!((undone.settings.page_index(), undone.playback.clip().range), (Some(2), (1.0, 2.0)));
-    assert_eq!(written(&settle(undone.after(Action::Reset))), Some("Three."));
+    assert!(!question.settings.can_undo());
+    let returned = settle(question.after(Action::Introduce(2)));
+    assert_eq!(
+        (returned.settings.page_index(), returned.playback.clip().range),
+        (Some(2), (1.0, 2.0))
+    );
+    assert_eq!(written(&settle(returned.after(Action::Reset))), Some("Three."));
 }
 
 #[test]
@@ -144,7 +148,7 @@ fn the_last_page_of_every_introduction_survives_a_drag_there_and_back() {
             continue;
         }
         let opened = visit(&format!("lab={}&intro={count}", lab.id));
-        let Some(slider) = opened.shown_controls().into_iter().find(is_slider) else { continue };
+        let Some(slider) = opened.sliders().shown().into_iter().find(is_slider) else { continue };
         let (kind, scale) = coarse_scale(opened.design(), &slider).unwrap();
         let start = kind.parse(&slider.text).map_or(scale.last(), |value| scale.position(value));
         let text =
@@ -208,7 +212,7 @@ fn a_design_without_a_title_is_headed_by_its_nodes() {
         let document =
             netsplit_scenario::scenario::Document::from_value(serde_json::from_str(&text).unwrap());
         let opened = OpenedLink::of(&Link::to(document.unwrap())).unwrap();
-        assert_eq!(State::start(&opened, Environment::default()).heading(), heading);
+        assert_eq!(State::start(&opened, Environment::default()).0.heading(), heading);
     }
 }
 

@@ -13,9 +13,7 @@ pub(super) fn finish_runs(state: Rc<State>) -> Rc<State> {
 pub(super) fn visit(address: &str) -> Rc<State> {
     let link = Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"));
     let environment = Environment::default();
-    finish_runs(
-        Rc::new(State::start(&OpenedLink::of(&link).unwrap(), environment)).process_requests(),
-    )
+    finish_runs(start(&OpenedLink::of(&link).unwrap(), environment))
 }
 
 /// Opens the sender's shared link, asserts that it restores the same runs and lesson step, and returns the recipient's state.

@@ -1,4 +1,6 @@
 mod actions;
+mod comments;
+mod every_action;
 mod explore;
 mod gestures;
 mod introduction;
@@ -20,6 +22,7 @@ mod trials;
 mod weak_points;
 mod worker;
 
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use netsplit_analysis::views::Operations;
@@ -30,14 +33,15 @@ use netsplit_labs::link::{Link, pack};
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::scenario::{Document, Tab, Widget};
 use netsplit_session::editor::Edit;
-use netsplit_session::session::message::Reading;
-use netsplit_session::session::{Design, Documents, OpenedLink, Response, Source};
+use netsplit_session::session::message::{Message, Reading};
+use netsplit_session::session::moves::Move;
+use netsplit_session::session::{Design, Documents, EditRequest, OpenedLink, Response, Source};
 use serde_json::json;
 
 use crate::store::race::{RaceCommand, RaceReport};
 use crate::store::{
-    Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, SavedContent, Section,
-    Selection, State, Topic, Window,
+    Action, Environment, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, Request,
+    SavedContent, Section, Selection, State, Topic, Window,
 };
 use crate::studies::state::Sweep;
 use crate::workers::reader::queries::Query;
@@ -45,39 +49,72 @@ use crate::workers::session::RunResult;
 use netsplit_session::screen::lesson::Step;
 use worker::{settle, visit, written};
 
-/// Drives the reducer with a synchronous worker.
-trait SyncWorker {
-    fn after(self, action: Action) -> Self;
+/// Drives the reducer with a synchronous worker, which edits and derives designs but runs none.
+trait SyncWorker: Sized {
+    /// Takes an action, and leaves its requests unanswered.
+    fn post(self, action: Action) -> Self;
+    /// Takes all actions before the worker answers the first, as in a double click.
+    fn after_all(self, actions: Vec<Action>) -> Self;
+    /// Answers what `post` has left.
     fn process_requests(self) -> Self;
+
+    fn after(self, action: Action) -> Self {
+        self.after_all(vec![action])
+    }
 }
 
 impl SyncWorker for Rc<State> {
-    fn after(self, action: Action) -> Self {
-        self.reduce(action).process_requests()
+    fn post(self, action: Action) -> Self {
+        self.reduce(action).0
+    }
+
+    fn after_all(self, actions: Vec<Action>) -> Self {
+        let was_busy = self.edits.is_busy();
+        let state = with_answers(self, actions, Vec::new());
+        assert!(was_busy || !state.edits.is_busy(), "a change was never requested");
+        state.process_requests()
     }
 
     fn process_requests(self) -> Self {
         match self.edits.next_request(&self.settings) {
-            Some(request) => self.after(Action::Received(Box::new(
-                Reading::Edit(request).answer(&Documents::default()),
-            ))),
-            None => match race_report(&self) {
-                Some(report) => self.after(Action::Raced(report)),
-                None => self,
-            },
+            Some(request) => self.after(edit_result(request)),
+            None => self,
         }
     }
 }
 
-/// The reader worker's answer to what a race is waiting for.
-fn race_report(state: &State) -> Option<RaceReport> {
-    let documents = Documents::default();
-    if let Some(opening) = state.race.opening() {
-        let pair = opening.request.pair(&documents).map_err(|issues| issues.to_string());
-        return Some(RaceReport::Paired(pair));
+fn edit_result(request: EditRequest) -> Action {
+    Action::Received(Box::new(Reading::Edit(request).answer(&Documents::default())))
+}
+
+/// Takes the actions, and then answers the reducer's requests in their order.
+fn with_answers(mut state: Rc<State>, actions: Vec<Action>, requests: Vec<Request>) -> Rc<State> {
+    let answer = |request| match request {
+        Request::Edit(Message::Move(Move { edit, .. }) | Message::Read(Reading::Edit(edit))) => {
+            Some(edit_result(edit))
+        }
+        Request::Split(split) => {
+            let pair = split.pair(&Documents::default()).map_err(|issues| issues.to_string());
+            Some(Action::Raced(RaceReport::Paired(pair)))
+        }
+        Request::Lineup(key, lineup) => {
+            Some(Action::Raced(RaceReport::LinedUp(key, lineup.lineup(&Documents::default()))))
+        }
+        Request::Edit(_) | Request::Run(_) | Request::RunAtRest(_) => None,
+    };
+    let mut queue: VecDeque<_> =
+        actions.into_iter().chain(requests.into_iter().filter_map(answer)).collect();
+    while let Some(action) = queue.pop_front() {
+        let (next, requests) = state.reduce(action);
+        state = next;
+        queue.extend(requests.into_iter().filter_map(answer));
     }
-    let key = state.race.wanted_lineup(&state.settings)?;
-    Some(RaceReport::LinedUp(key, state.race.lineup_request(&state.settings).lineup(&documents)))
+    state
+}
+
+fn start(link: &OpenedLink, environment: Environment) -> Rc<State> {
+    let (state, requests) = State::start(link, environment);
+    with_answers(Rc::new(state), Vec::new(), requests)
 }
 
 fn compare() -> Action {
@@ -94,7 +131,7 @@ fn open(link: &Link) -> State {
 
 fn with_encoded_link(state: &Rc<State>) -> Rc<State> {
     let response = state.encode_request().answer(&Documents::default());
-    Rc::clone(state).reduce(Action::Received(Box::new(response)))
+    Rc::clone(state).post(Action::Received(Box::new(response)))
 }
 
 fn address_bar_link(state: &Rc<State>) -> String {
@@ -303,7 +340,7 @@ fn a_lesson_step_is_applied_and_undone_as_one_edit() {
     );
     assert_eq!(after_undo.settings.step_index(), None);
     assert_eq!(after_undo.place().topics(), [""; 0]);
-    assert_eq!(after_undo.after(Action::Redo).settings.step_index(), Some(0));
+    assert!(!after_undo.settings.can_redo(), "a trial that has ended stays closed");
 }
 
 /// Opens the first lab with two custom lesson steps: one changes only the view, and the other opens a verdict.
@@ -376,11 +413,11 @@ fn diagram_edits_can_be_undone() {
             && after.runs.newest_id() > before.runs.newest_id()
     );
     let after_refusal = after.after(add("nothing", "app"));
-    assert!(after_refusal.workspace.notes().unwrap()[0].contains("expected a node kind (client"));
+    assert!(after_refusal.workspace.notes()[0].contains("expected a node kind (client"));
     let after_undo = after_refusal.after(Action::Undo);
     assert_eq!(after_undo.design().text(), before.design().text());
-    assert!(after_undo.workspace.notes().unwrap().is_empty());
-    assert!(after_undo.after(Action::Editor(false)).workspace.notes().is_none());
+    assert!(after_undo.workspace.notes().is_empty());
+    assert!(!after_undo.after(Action::Editor(false)).is_editing());
 }
 
 #[test]
@@ -388,11 +425,11 @@ fn a_link_is_offered_only_once_it_has_the_latest_change() {
     let refresh_link = |state: Rc<State>| {
         assert!(!state.is_link_current());
         let response = state.encode_request().answer(&Documents::default());
-        let state = state.reduce(Action::Received(Box::new(response)));
+        let state = state.post(Action::Received(Box::new(response)));
         assert!(state.is_link_current());
         state
     };
-    let with_pending_edit = refresh_link(start_lab()).reduce(set_control("attempts", "3", false));
+    let with_pending_edit = refresh_link(start_lab()).post(set_control("attempts", "3", false));
     assert!(!with_pending_edit.is_link_current());
     let after_edit = refresh_link(with_pending_edit.process_requests());
     assert!(after_edit.linked_view().address().contains("attempts=3"));

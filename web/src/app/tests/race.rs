@@ -22,7 +22,7 @@ fn conditions_and_the_row_act_on_both_sides_and_other_settings_on_one() {
     let state = race_of_attempts().after(set_control("rate", "200/s", false));
     assert_eq!(values(&state, "attempts"), ["1", "3"]);
     assert_eq!(values(&state, "rate"), ["200/s", "200/s"]);
-    assert!(state.shown_controls().iter().all(|control| control.name != "attempts"));
+    assert!(state.sliders().shown().iter().all(|control| control.name != "attempts"));
     let pin = |is_pinned| Action::PinSlider("replicas".to_owned(), is_pinned);
     let state = state.after(pin(true)).after(set_control("replicas", "7", false));
     assert_eq!(values(&state, "replicas"), ["7", "7"]);
@@ -41,14 +41,14 @@ fn compare_skips_an_untouched_introduction() {
 }
 
 #[test]
-fn stopping_returns_to_the_readers_design_and_can_be_undone() {
+fn stopping_returns_to_the_readers_design_for_good() {
     let state = race_of_attempts().after(Action::Race(RaceCommand::Edit(SideId(0))));
     assert_eq!(control_text(&state, "attempts"), "1");
     let state = state.after(compare());
     assert!(!state.race.is_active() && control_text(&state, "attempts") == "3");
     let state = state.after(Action::Undo);
-    assert_eq!(values(&state, "attempts"), ["1", "3"]);
-    assert!(!state.after(Action::Step(Step::Try(1))).race.is_active());
+    assert!(!state.race.is_active() && control_text(&state, "attempts") == "1");
+    assert!(!race_of_attempts().after(Action::Step(Step::Try(1))).race.is_active());
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn a_fix_changes_the_design_only_when_it_is_applied() {
     })));
     assert_eq!(names(&state), ["Your design", "Retry"]);
     assert!(!state.settings.is_changed() && state.race.fix_statement().is_some());
-    assert!(state.shown_controls().iter().any(|control| control.name == "rate"));
+    assert!(state.sliders().shown().iter().any(|control| control.name == "rate"));
     let state = state.after(set_control("rate", "300/s", false));
     assert_eq!(state.race.fix_statement(), None, "the search has not tested this rate");
     let apply = RaceCommand::Keep(state.race.fix_side().unwrap());
@@ -95,7 +95,7 @@ fn a_fix_changes_the_design_only_when_it_is_applied() {
         let ended = Rc::clone(&state).after(Action::Race(command));
         assert_eq!(control_text(&ended, "attempts"), attempts);
         assert_eq!(control_text(&ended, "rate"), own_rate, "moving the trigger was only a test");
-        assert!(!ended.race.is_active() && !ended.workspace.is_open());
+        assert!(!ended.race.is_active() && !ended.is_editing());
     }
 }
 

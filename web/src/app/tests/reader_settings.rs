@@ -13,7 +13,7 @@ use crate::store::{EntryContext, Environment};
 fn home_page() -> Rc<State> {
     let entry = EntryContext { is_home: true, ..EntryContext::default() };
     let link = OpenedLink::of(&Link::open("", "")).unwrap();
-    Rc::new(State::start(&link, Environment { entry, ..Environment::default() })).process_requests()
+    start(&link, Environment { entry, ..Environment::default() })
 }
 
 fn lab(id: &str) -> Rc<State> {
@@ -115,3 +115,48 @@ fn sliders_never_reach_an_invalid_design(sample: Sample) {
 }
 
 property_test!(sliders_never_reach_an_invalid_design);
+
+#[test]
+fn a_link_from_the_home_page_has_its_sliders() {
+    let names =
+        |state: &State| state.sliders().shown().into_iter().map(|it| it.name).collect::<Vec<_>>();
+    let clicked = settle(settle(home_page()).after(Action::PerformStep));
+    assert_eq!(names(&visit(&address_bar_link(&clicked))), names(&clicked));
+}
+
+#[test]
+fn the_sentence_names_every_node_that_the_error_rate_hits() {
+    let failing = super::statements::drag(settle(home_page()), "global.errors", "10%");
+    let text = failing.screen.statement.text();
+    assert!(text.contains("App and Database return errors"), "{text}");
+}
+
+#[test]
+fn a_double_click_makes_the_change_of_a_step_once() {
+    for waiting in [home_page(), lab("start").after(Action::Approach(Step::Try(0)))] {
+        let once = Rc::clone(&waiting).after(Action::PerformStep);
+        let twice = Rc::clone(&waiting).after_all(vec![Action::PerformStep, Action::PerformStep]);
+        assert!(**twice.design() == **once.design() && **once.design() != **waiting.design());
+        assert_eq!(**twice.after(Action::Undo).design(), **waiting.design());
+    }
+}
+
+#[test]
+fn a_failed_slo_of_a_lab_has_a_tile() {
+    for address in ["?lab=quorum&intro=0", "?lab=quorum&step=1", "?lab=quorum&step=2"] {
+        let state = super::statements::drag(visit(address), "r", "5");
+        assert!(state.screen.numbers.contains(&"availability".to_owned()), "{address}");
+    }
+}
+
+#[test]
+fn a_curve_is_dropped_once_other_settings_have_followed_its_slider() {
+    let overlapping = lab("quorum").after(set_control("r", "4", false));
+    let point = ("5".to_owned(), netsplit_session::session::curves::Point::default());
+    let (run, (text, point)) = (overlapping.runs.newest_id(), point);
+    let response = Response::Point { run, control: "n".to_owned(), text, point };
+    let drawn = overlapping.after(Action::Received(Box::new(response)));
+    let has_curve =
+        |n| Rc::clone(&drawn).after(set_control("n", n, true)).sliders.point("n", "5").is_some();
+    assert!(has_curve("4") && !has_curve("3"));
+}

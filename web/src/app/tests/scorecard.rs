@@ -41,7 +41,7 @@ fn act(state: Rc<State>, choose: &mut dyn FnMut(usize) -> usize) -> Rc<State> {
         0 | 1 => return drag(state, "global.latency", ["0s", "20ms", "200ms"][choose(3)]),
         2 => return drag(state, "errors@api", ["0%", "20%"][choose(2)]),
         3 => return drag(state, "faults.0.lasts", ["100ms", "2s"][choose(2)]),
-        4 => Action::Editor(!state.workspace.is_open()),
+        4 => Action::Editor(!state.is_editing()),
         5 => Action::Edit(Edit::Add { kind: "store".to_owned(), at: Some("api".to_owned()) }),
         6 => set_control("objectives.new.want", ["p50 < 9ms", "no-event-lost"][choose(2)], false),
         7 => Action::Redo,
@@ -115,10 +115,10 @@ fn a_design_that_passes_states_its_impact_until_a_drag_and_again_after_undo() {
 #[test]
 fn the_fourth_slider_is_chosen_once() {
     let opened = shop(&["availability >= 99%"]);
-    assert_eq!(opened.extra_parameter_paths(), ["faults.0.lasts"]);
+    assert_eq!(opened.sliders().extra_parameter_paths(), ["faults.0.lasts"]);
     let failing = drag(opened, "errors@api", "20%");
     let done = settle(settle(failing.after(Action::Editor(true))).after(Action::Editor(false)));
-    assert_eq!(done.extra_parameter_paths(), ["faults.0.lasts"]);
+    assert_eq!(done.sliders().extra_parameter_paths(), ["faults.0.lasts"]);
 }
 
 #[test]

@@ -55,24 +55,20 @@ fn add(kind: &str, at: &str) -> Action {
 }
 
 #[test]
-fn a_fix_keeps_the_edits_since_its_search_but_not_the_trials() {
+fn edit_ends_the_test_of_a_fix() {
     let tried = shop().after(find_fix()).after(set_control("global.load", "2", false));
-    let edited = [
-        Action::Editor(true),
-        set_control("nodes.api.label", "Checkout", false),
-        add("broker", "api"),
-        add("client", "api"),
-        Action::RemoveFault(0),
-    ]
-    .into_iter()
-    .fold(tried, SyncWorker::after);
-    let (before, fixed) = (value_of(&edited), value_of(&apply_fix(edited)));
-    for section in ["nodes", "workload"] {
-        assert_eq!(fixed[section], before[section]);
-    }
-    assert_eq!(fixed["nodes"]["api"]["label"], "Checkout");
+    let editing = tried.after(Action::Editor(true));
+    assert!(!editing.race.is_active() && value_of(&editing) == value_of(&shop()));
+}
+
+#[test]
+fn a_fix_is_applied_without_the_changes_that_tested_it() {
+    let tests =
+        [set_control("global.load", "2", false), set_control("nodes.api.threads", "3", false)];
+    let fixed = value_of(&apply_fix(shop().after(find_fix()).after_all(tests.into())));
+    assert_eq!((&fixed["nodes"], &fixed["global"]), (&value_of(&shop())["nodes"], &Value::Null));
     assert_eq!(fixed["calls"]["api->db"]["retry"]["attempts"], 3);
-    assert_eq!((&fixed["faults"][0]["target"], &fixed["global"]), (&json!("api/1"), &Value::Null));
+    assert_eq!(fixed["faults"][1]["target"], "api/1");
 }
 
 #[test]
@@ -80,13 +76,12 @@ fn a_fix_that_no_longer_applies_says_so() {
     for (edit, reason) in [
         (set_control(RETRY, "5", false), "the retry setting of Orders \u{2192} Ledger"),
         (Action::RemoveFault(1), "a fault"),
-        (Action::Edit(Edit::Remove("db".to_owned())), "does not fit"),
     ] {
-        let edited = shop().after(find_fix()).after(Action::Editor(true)).after(edit);
+        let edited = shop().after(find_fix()).after(edit);
         let refused = apply_fix(Rc::clone(&edited));
         let problem = &refused.errors.problems()[0];
         assert!(problem.contains("no longer applies") && problem.contains(reason), "{problem}");
-        assert_eq!(value_of(&refused.after(compare())), value_of(&edited));
+        assert_eq!(value_of(&refused.after(compare())), value_of(&shop()));
     }
 }
 
@@ -96,14 +91,14 @@ fn the_slider_of_a_replaced_call_leaves_the_row() {
     let zeroed =
         shop().after(set_control(name, "10ms", false)).after(set_control(name, "0s", false));
     let has_slider =
-        |state: &State| state.shown_controls().iter().any(|slider| slider.name == name);
+        |state: &State| state.sliders().shown().iter().any(|slider| slider.name == name);
     assert!(has_slider(&zeroed));
     let cached = zeroed.after(Action::Editor(true)).after(add("cache", "api->db"));
     assert!(!has_slider(&cached) && !address_bar_link(&cached).contains("latency"));
     assert!(has_slider(&cached.after(Action::Undo)));
 }
 
-pub(super) fn random_action(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Action {
+fn random_action(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Action {
     let nodes = &state.design().nodes;
     let [node, other] = [(); 2].map(|()| nodes[choose(nodes.len())].0.clone());
     let design = value_of(state);
@@ -130,10 +125,9 @@ pub(super) fn random_action(state: &State, choose: &mut dyn FnMut(usize) -> usiz
             &[part, "api/2".to_owned()][choose(2)],
         )))),
         12 => Action::Undo,
-        13 => [Action::Redo, Action::Editor(!state.workspace.is_open())]
-            .into_iter()
-            .nth(choose(2))
-            .unwrap(),
+        13 => {
+            [Action::Redo, Action::Editor(!state.is_editing())].into_iter().nth(choose(2)).unwrap()
+        }
         _ => state
             .race
             .fix_side()
@@ -143,7 +137,7 @@ pub(super) fn random_action(state: &State, choose: &mut dyn FnMut(usize) -> usiz
 
 /// The design without what the fix sets and what a slider may have tried.
 fn edits_of(state: &State) -> Value {
-    let mut design = document_of(state.settings.designs().authored()).value().clone();
+    let mut design = document_of(state.settings.authored()).value().clone();
     let faults = design["faults"].as_array().into_iter().flatten();
     let faults = faults.filter(|fault| PartSlider::of_fault(fault).is_none());
     let faults: Value = faults.map(|fault| fault.to_string().replace("api/1", "api")).collect();

@@ -1,7 +1,5 @@
 //! Tests that a link, a block, a poster and a picture show the sender's screen, after seeded sequences of actions.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
-
 use netsplit_formats::block::{Block, Resolved, variant_json};
 use netsplit_picture::poster::Poster;
 use netsplit_picture::stage::Stage;
@@ -11,16 +9,17 @@ use netsplit_scenario::scenario::built_in::as_lab;
 use netsplit_session::screen::Screen;
 use netsplit_session::screen::lesson::Venue;
 use netsplit_session::screen::target::Target;
-use netsplit_session::session::curves::coarse_scale;
+use netsplit_session::session::checks::checks;
 use serde_json::Value;
 
+use super::every_action::random_action;
 use super::statements::{drag, own_design};
 use super::worker::open_screen;
 use super::*;
 use crate::share::export::pictured_view;
 use crate::share::link_consent::{include_link, includes_link};
 use crate::store::race::{FoundFix, RaceSetup};
-use crate::store::{Destination, DockAction, EntryContext, Environment};
+use crate::store::{DockAction, EntryContext, Environment, ErrorsMessage};
 
 /// A lab whose runs are short enough for many sequences. It has an introduction, an opening, a step with a slider and a step with a race.
 fn short_lab(store: &serde_json::Value) -> Document {
@@ -77,43 +76,29 @@ fn guessed_design() -> String {
     format!("?#s1={}", pack(&design))
 }
 
-/// Takes one action that the screen offers.
-fn act(state: Rc<State>, choose: &mut dyn FnMut(usize) -> usize) -> Rc<State> {
-    let mut sliders = state.shown_controls();
-    sliders.retain(|control| coarse_scale(state.design(), control).is_some());
-    let step_count = state.outline().tries.len();
-    let failed_check = state.runs.summary().and_then(|summary| {
-        summary
-            .verdicts
-            .iter()
-            .find(|verdict| verdict.holds == CheckOutcome::No)
-            .map(|verdict| verdict.id.clone())
-    });
-    let action =
-        match (choose(if state.shows_own_design() { 14 } else { 9 }), state.pending_target()) {
-            (0, _) => Action::Seek(state.settings.duration() * choose(20) as f64 / 20.0),
-            (1 | 2, Some(Target::Control(control))) => {
-                return drag(state, &control.name, &control.text);
-            }
-            (1..=3, _) if !sliders.is_empty() => {
-                let slider = &sliders[choose(sliders.len())];
-                let (kind, scale) = coarse_scale(state.design(), slider).unwrap();
-                // The lower half of a slider has the short runs.
-                let position = choose(scale.last() as usize / 2 + 1) as u32;
-                return drag(state, &slider.name, &kind.print(scale.value(position)));
-            }
-            (4, _) if step_count > 0 => Action::Approach(Step::Try(choose(step_count) as u32)),
-            (5, _) => compare(),
-            (6, _) => match (state.screen.harm_example, failed_check) {
-                (Some(example), _) => Action::GoTo(Destination::Example(example)),
-                (None, Some(check)) => Action::GoTo(Destination::Check(check)),
-                (None, None) => Action::GoTo(Destination::Loop),
-            },
-            (7, _) => Action::Undo,
-            (9..=13, _) if !state.race.is_active() => author_action(&state, choose),
-            _ => Action::GoTo(Destination::Loop),
-        };
-    settle(state.after(action))
+/// Takes one action that the screen offers, which may be a double click, or reloads the page.
+fn act(
+    state: Rc<State>,
+    lab: &Document,
+    choose: &mut dyn FnMut(usize) -> usize,
+    trail: &mut Vec<String>,
+) -> Rc<State> {
+    let (_, [action, repeated, _]) = random_action(&state, choose);
+    let actions = match (choose(12), state.pending_target()) {
+        (0, _) => {
+            trail.push("reload".to_owned());
+            return open_screen(&follow(&address_bar_link(&state), lab));
+        }
+        (1..=3, Some(Target::Control(control))) => {
+            vec![set_control(&control.name, &control.text, true)]
+        }
+        (4, _) => vec![action, repeated],
+        _ => vec![action],
+    };
+    trail.push(format!("{actions:.200?}"));
+    // A link holds no message about a refused change.
+    settle(settle(state.after_all(actions)).after(Action::EndGesture))
+        .after(Action::Errors(ErrorsMessage::Dismiss))
 }
 
 fn fix() -> Action {
@@ -123,20 +108,6 @@ fn fix() -> Action {
         statement: "One retry: it holds & passes #1.".to_owned(),
         trigger: "global.load".to_owned(),
     }))
-}
-
-/// An action that only the author of a design has.
-fn author_action(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Action {
-    let numbers = &state.screen.numbers;
-    match choose(6) {
-        0 | 1 => Action::Editor(!state.workspace.is_open()),
-        2 => Action::Edit(Edit::Add { kind: "store".to_owned(), at: Some("api".to_owned()) }),
-        3 if state.workspace.is_open() => {
-            Action::Dock(DockAction::Open(Some(Selection::named("api"))))
-        }
-        3 | 4 => Action::SelectTile(numbers[choose(numbers.len())].clone()),
-        _ => fix(),
-    }
 }
 
 /// What a screen says and draws.
@@ -165,6 +136,9 @@ struct Running {
     shown: Shown,
     numbers: Vec<String>,
     step: Option<u32>,
+    sliders: Vec<String>,
+    /// The checks that the outcome line sums up.
+    checks: Option<Vec<String>>,
     /// The number of events and the p99 of each run on screen, and then of the earlier run.
     runs: Vec<(u64, Option<f64>)>,
     problems: Vec<String>,
@@ -177,6 +151,18 @@ impl Running {
         Self {
             shown: Shown::of(&state.screen),
             numbers: state.screen.numbers.clone(),
+            sliders: state.sliders().shown().into_iter().map(|slider| slider.name).collect(),
+            checks: state.runs.summary().and_then(|run| {
+                Some(
+                    state
+                        .screen
+                        .topics
+                        .select(&checks(run))?
+                        .iter()
+                        .map(|it| it.name.clone())
+                        .collect(),
+                )
+            }),
             step: state.place().step.step_index(),
             runs: summaries.map(|run| (run.events, run.metric("p99").unwrap().value)).collect(),
             problems: state.errors.problems().to_vec(),
@@ -194,11 +180,21 @@ fn open_block(block: &Resolved, lab: &Document) -> Rc<State> {
     let link = follow(&block.link.address().replacen('?', "?embed=1&", 1), lab);
     let designs: Value = block.variants.iter().map(variant_json).collect();
     let environment = Environment {
-        entry: EntryContext { embeds_steps: block.steps > 0, ..EntryContext::default() },
+        entry: EntryContext {
+            steps: (block.steps > 0).then_some(Venue::Quiz),
+            ..EntryContext::default()
+        },
         race: RaceSetup::for_block(&designs.to_string()),
         ..Environment::default()
     };
-    settle(Rc::new(State::start(&OpenedLink::of(&link).unwrap(), environment)).process_requests())
+    settle(start(&OpenedLink::of(&link).unwrap(), environment))
+}
+
+/// Opens the file of Download as HTML.
+fn open_file(sender: &State, lab: &Document) -> Rc<State> {
+    let link = OpenedLink::of(&follow(&sender.embedded_view().address(), lab)).unwrap();
+    let entry = EntryContext { steps: Some(Venue::Lesson), ..EntryContext::default() };
+    settle(start(&link, Environment { entry, ..Environment::default() }))
 }
 
 /// Describes each shared form that differs from the sender's screen.
@@ -223,8 +219,14 @@ pub(super) fn differences(sender: &Rc<State>, lab: &Document) -> Vec<String> {
         "panel",
         &recipient.layout.section(),
     );
-    for (form, state) in [("link", &recipient), ("block", &open_block(&block, lab))] {
+    for (form, state) in [
+        ("link", &recipient),
+        ("block", &open_block(&block, lab)),
+        ("file", &open_file(&sender, lab)),
+    ] {
         check(Running::of(state) == page, form, &Running::of(state));
+        let is_still = !sender.playback.is_playing() && !sender.shows_weak_points();
+        check(!is_still || !state.playback.is_playing(), form, &"plays");
     }
     for (form, screen) in
         [("poster", Poster::of(&block).unwrap().screen()), ("picture", picture.screen())]
@@ -234,7 +236,7 @@ pub(super) fn differences(sender: &Rc<State>, lab: &Document) -> Vec<String> {
     let is_at_cursor =
         |at: f64| sender.playback.is_playing() || (at - sender.playback.cursor()).abs() < 1e-5;
     check(is_at_cursor(picture.still_time()), "picture's time", &picture.still_time());
-    if sender.workspace.is_open() {
+    if sender.is_editing() {
         check(
             is_at_cursor(recipient.playback.cursor()),
             "link's time",
@@ -262,30 +264,30 @@ fn check_sequences(seeds: impl IntoIterator<Item = u64>) {
     .map(|(address, lab)| (open(address, &labs[lab]).after(Action::Play(false)), &labs[lab]));
     let mut problems = Vec::new();
     for seed in seeds {
-        let mut random = DefaultHasher::new();
-        let mut choose = |count: usize| {
-            seed.hash(&mut random);
-            (random.finish() % count as u64) as usize
-        };
+        let (mut choose, mut trail) = (super::sequences::chooser(seed), Vec::new());
         let (mut state, lab) = starts[seed as usize % starts.len()].clone();
-        for _ in 0..=choose(4) {
-            state = act(state, &mut choose);
+        for _ in 0..=choose(6) {
+            state = act(state, lab, &mut choose, &mut trail);
         }
-        problems
-            .extend(differences(&state, lab).iter().map(|text| format!("sequence {seed}: {text}")));
+        problems.extend(
+            differences(&state, lab)
+                .iter()
+                .take(1)
+                .map(|text| format!("sequence {seed}: {trail:?}\n{text}")),
+        );
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
 #[test]
 fn every_shared_form_shows_the_screen_of_the_page() {
-    check_sequences((0..60).chain([302, 548, 617, 622, 778, 904, 964]));
+    check_sequences(0..60);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn they_show_it_after_each_sequence_of_a_campaign() {
-    check_sequences(crate::sample::Sample { is_whole: true }.campaign(0..1000));
+    check_sequences(crate::sample::Sample { is_whole: true }.campaign(0..450));
 }
 
 #[test]

@@ -36,7 +36,7 @@ fn find_slider(controls: &[ControlState], kinds: &[StandardSlider]) -> Option<Co
 
 /// Adds every control of the row's menu.
 fn with_all_sliders(mut state: Rc<State>) -> Rc<State> {
-    for (name, _) in state.addable_controls().unwrap() {
+    for (name, _) in state.sliders().addable().unwrap() {
         state = state.after(Action::PinSlider(name, true));
     }
     state
@@ -81,12 +81,12 @@ fn every_screen_of_every_lab_offers_latency_and_failure_rate_under_unique_labels
         let screens = steps.map(|step| Rc::clone(&opening).after(Action::Step(step)));
         for state in screens.chain([Rc::clone(&opening)]) {
             let mut labels: Vec<_> =
-                state.shown_controls().into_iter().map(|control| control.label).collect();
-            labels.extend(state.addable_controls().unwrap().into_iter().map(|(_, label)| label));
+                state.sliders().shown().into_iter().map(|control| control.label).collect();
+            labels.extend(state.sliders().addable().unwrap().into_iter().map(|(_, label)| label));
             assert_unique(&labels, &state);
             // The sides of a step's race may differ in just that slider.
             let state = if state.race.is_of_step() { state.after(compare()) } else { state };
-            let all = with_all_sliders(Rc::clone(&state)).shown_controls();
+            let all = with_all_sliders(Rc::clone(&state)).sliders().shown();
             let lab = state.settings.lab();
             assert!(
                 [LATENCY, FAILURE_RATE].iter().all(|kinds| find_slider(&all, kinds).is_some()),
@@ -100,7 +100,8 @@ fn every_screen_of_every_lab_offers_latency_and_failure_rate_under_unique_labels
 
 fn text_in_row(state: &State, name: &str) -> Option<String> {
     state
-        .shown_controls()
+        .sliders()
+        .shown()
         .into_iter()
         .find(|control| control.name == name)
         .map(|control| control.text)
@@ -136,7 +137,7 @@ fn a_link_puts_the_sliders_that_it_sets_or_lists_in_the_row() {
     {
         let state = open_simple_view(&format!("lab=start&embed=1&{query}"));
         assert_eq!(text_in_row(&state, "latency@app/1->db").as_deref(), Some(value));
-        assert_eq!(state.addable_controls(), None);
+        assert_eq!(state.sliders().addable(), None);
     }
 }
 
@@ -161,7 +162,7 @@ fn latency_and_failure_rate_change_the_run_of_every_lab() {
     let mut ineffective = Vec::new();
     for state in open_labs(step).map(with_all_sliders) {
         for kinds in [LATENCY, FAILURE_RATE] {
-            let slider = find_slider(&state.shown_controls(), kinds).expect("every lab has it");
+            let slider = find_slider(&state.sliders().shown(), kinds).expect("every lab has it");
             if !changes_a_metric(state.design(), &slider) {
                 ineffective.push(format!("{:?}: {}", state.settings.lab(), slider.name));
             }
@@ -195,7 +196,7 @@ fn a_challenge_shows_every_control_of_its_solutions() {
         if state.design().locks().unwrap().in_workspace {
             continue;
         }
-        let row = state.shown_controls();
+        let row = state.sliders().shown();
         let solutions = known["solutions"].as_array().unwrap().iter();
         for setting in solutions.flat_map(|solution| solution.as_str().unwrap().split("; ")) {
             let (name, _) = setting.split_once('=').unwrap();

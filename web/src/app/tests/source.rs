@@ -24,7 +24,7 @@ fn an_error_keeps_the_last_valid_text() {
 #[test]
 fn an_invalid_draft_survives_leaving_the_editor_sliders_and_undo() {
     let state = start_lab()
-        .reduce(edit_source("{"))
+        .post(edit_source("{"))
         .after(Action::EndGesture)
         .after(set_control("rate", "20/s", false));
     assert_eq!(SavedContent::of(&state).text(), Some(("{", true)));
@@ -42,7 +42,7 @@ fn an_invalid_draft_survives_leaving_the_editor_sliders_and_undo() {
 #[test]
 fn the_latest_text_is_saved_before_the_worker_has_checked_it() {
     let syntax_error = Action::Write("v: [".to_owned(), Err("line 1".to_owned()));
-    let state = start_lab().reduce(edit_source("{")).reduce(edit_source("{}")).reduce(syntax_error);
+    let state = start_lab().post(edit_source("{")).post(edit_source("{}")).post(syntax_error);
     assert!(
         SavedContent::of(&state).is_stored() && SavedContent::of(&state).json()["draft"] == "v: ["
     );
@@ -63,7 +63,7 @@ fn a_refused_file_does_not_become_the_text_of_the_open_design() {
     let ownership = Ownership { text: Some(text.clone()), ..Ownership::default() };
     let open = Action::Open(Source::File { name, text }, HistoryMode::Push);
     assert!(
-        !SavedContent::of(&start_lab().reduce(open).after(Action::SetOwnership(ownership)))
+        !SavedContent::of(&start_lab().post(open).after(Action::SetOwnership(ownership)))
             .is_stored()
     );
 }

@@ -61,7 +61,7 @@ fn a_drag_that_misses_the_example_shows_another_on_release() {
     let opened =
         visit(&format!("?lab={}&intro=0", presets::all().iter().find(undoes_steps).unwrap().id));
     let slider =
-        opened.shown_controls().into_iter().find(|slider| slider.name.contains("down")).unwrap();
+        opened.sliders().shown().into_iter().find(|slider| slider.name.contains("down")).unwrap();
     let example = |state: &State| state.playback.clip().example();
     let held = settle(Rc::clone(&opened).after(set_control(&slider.name, "5s", true)));
     assert_eq!(example(&held), example(&opened));

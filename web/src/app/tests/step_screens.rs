@@ -66,7 +66,7 @@ fn problem(state: &State) -> Option<&'static str> {
     if is_flat && screen.numbers.iter().any(is_harmed) {
         return Some("the chart is flat while data goes wrong");
     }
-    let labels: Vec<_> = state.shown_controls().into_iter().map(|control| control.label).collect();
+    let labels: Vec<_> = state.sliders().shown().into_iter().map(|control| control.label).collect();
     if state.shown_metrics().iter().any(|metric| labels.contains(&metric.name)) {
         return Some("a slider has the name of a number");
     }

@@ -16,7 +16,7 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
             set_control("latency", "soon", false),
         ]
     };
-    let busy_state = actions().into_iter().fold(start_lab(), State::reduce);
+    let busy_state = actions().into_iter().fold(start_lab(), SyncWorker::post);
     assert!(busy_state.edits.is_busy() && !busy_state.settings.is_changed());
     let slow_state = busy_state.process_requests();
     let fast_state = actions().into_iter().fold(start_lab(), SyncWorker::after);
@@ -34,14 +34,15 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
 #[test]
 fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
     let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set_control("rate", rate, true));
-    let state = moves.into_iter().fold(start_lab(), State::reduce);
+    let state = moves.into_iter().fold(start_lab(), SyncWorker::post);
     let first_response = Reading::Edit(state.edits.next_request(&state.settings).unwrap())
         .answer(&Documents::default());
-    let state = state.reduce(Action::Received(Box::new(first_response)));
+    let state = state.post(Action::Received(Box::new(first_response)));
     assert_eq!(control_text(&state, "rate"), "200/s");
     assert_eq!(FieldInput::find(state.edits.field_inputs(), "rate").unwrap().text, "500/s");
-    let state = state.process_requests();
-    assert_eq!((control_text(&state, "rate").as_str(), state.edits.sent_count()), ("500/s", 2));
+    let second_response = edit_result(state.edits.next_request(&state.settings).unwrap());
+    let state = state.post(second_response);
+    assert_eq!(control_text(&state, "rate"), "500/s");
     assert!(state.edits.field_inputs().is_empty());
 }
 
@@ -182,9 +183,12 @@ fn an_embedded_step_before_the_first_fault_keeps_its_answer_back() {
         let mut opened = OpenedLink::of(&Link::to(document.clone())).unwrap();
         opened.view.push(("embed".to_owned(), view.to_owned()));
         let result = ran(1, summary.clone(), 0.0);
-        let entry = EntryContext { embeds_steps: view == "1", ..EntryContext::default() };
-        let state = State::start(&opened, Environment { entry, ..Environment::default() });
-        let state = Rc::new(state).after(result);
+        let entry = EntryContext {
+            steps: (view == "1").then_some(netsplit_session::screen::lesson::Venue::Quiz),
+            ..EntryContext::default()
+        };
+        let state = start(&opened, Environment { entry, ..Environment::default() });
+        let state = state.after(result);
         for (index, answer) in (0..).zip(expected) {
             assert_eq!(
                 written(&settle(Rc::clone(&state).after(Action::Step(Step::Try(index))))),

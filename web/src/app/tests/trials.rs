@@ -1,13 +1,18 @@
 //! Only an edit changes a saved design.
 
+use netsplit_replay::figures::weak_points::WeakPointFigure;
 use serde_json::Value;
 
-use super::sequences::{apply_fix, chooser, find_fix, random_action, shop, value_of};
+use super::every_action::{DRAWS, Effect, effect_of, experiment, random_action, stressed};
+use super::sequences::{apply_fix, chooser, find_fix, shop, value_of};
+use super::weak_points::{act, with_timeout};
 use super::*;
 use crate::sample::{Sample, property_test};
 use crate::store::ErrorsMessage;
 use crate::store::Ownership;
+use crate::store::mode::{Activity, Mode};
 use crate::store::race::SideId;
+use crate::store::weak_points::WeakPointAction;
 
 const ACTIONS_PER_SEQUENCE: usize = 14;
 
@@ -38,98 +43,107 @@ fn stored_design(state: &State) -> Value {
 /// Opens the address, and then the stored version, as `use_resume` does.
 fn reloaded(state: &Rc<State>) -> Rc<State> {
     let content = stored(state);
-    let mut page =
-        Rc::new(open(&Link::follow(&address_bar_link(state)).unwrap())).process_requests();
-    if content["scenario"] != page.design().json() {
+    let link = OpenedLink::of(&Link::follow(&address_bar_link(state)).unwrap()).unwrap();
+    let mut page = start(&link, Environment::default());
+    if content["scenario"] != page.settings.authored().json() {
         let fragment = format!("s1={}", pack(&stored_design(state)));
         let link = Source::link("", &fragment);
         page = page.after(Action::Open(link, HistoryMode::Replace));
     }
     page.after(Action::SetOwnership(Ownership {
         text: content["text"].as_str().map(str::to_owned),
+        name: String::new(),
         version: None,
-        opens_workspace: state.workspace.is_open(),
+        opens_workspace: state.is_editing(),
     }))
 }
 
-/// The design on screen as a stress test has it: with one fault in place of its incidents, and without its story.
-fn stressed(state: &State) -> Value {
-    let mut design = value_of(state);
-    design["faults"] =
-        json!([{ "fault": "pause", "target": state.design().nodes[0].0, "at": "500ms" }]);
-    design.as_object_mut().unwrap().remove("story");
-    design
-}
-
-fn experiment(state: &State) -> Action {
-    Action::Race(RaceCommand::Experiment([state.design().json(), stressed(state).to_string()]))
-}
-
-/// An action that only looks at the design, or tries something on it.
-fn random_look(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Action {
-    let step = Step::Try(choose(3) as u32);
-    let is_trying = state.race.is_readers() || state.settings.designs().is_trying();
-    let has_story = !state.outline().tries.is_empty();
-    let crash = json!({ "fault": "pause", "target": state.design().nodes[0].0 }).to_string();
-    // In a comparison, a slider outside the row is a setting of Explore, and so an edit.
-    let is_test_slider = !state.race.is_active()
-        || state.own_controls().iter().any(|control| control.name == "global.loss");
-    match choose(14) {
-        _ if state.workspace.is_open() => Action::Editor(false),
-        0 => experiment(state),
-        1 => find_fix(),
-        2 => compare(),
-        3 => Action::Race(RaceCommand::Edit(SideId(choose(2) as u8))),
-        4 => Action::Race(RaceCommand::Swap),
-        5 => Action::TryPoint(vec![("global.errors".to_owned(), "3%".to_owned())]),
-        6 if has_story => Action::Approach(step),
-        7 if has_story => Action::Step(step),
-        8 if state.settings.step_index().is_some() => Action::Approach(Step::Introduction(0)),
-        9 if is_trying && is_test_slider => {
-            set_control("global.loss", ["1%", "9%"][choose(2)], true)
-        }
-        10 if is_trying => set_control("latency@api->db", "7ms", true),
-        11 if is_trying => Action::InjectFault(crash),
-        12 => Action::Seed(choose(9) as u32),
-        _ => Action::Editor(true),
+/// Takes a random action, perhaps as a double click, and checks what it does to the stored design. Returns its row.
+fn take_random_action(
+    state: &mut Rc<State>,
+    choose: &mut dyn FnMut(usize) -> usize,
+    trail: &mut Vec<String>,
+) -> usize {
+    let (row, [action, first, repeated]) = random_action(state, choose);
+    let (before, mode) = (stored(state), state.settings.mode().clone());
+    let is_load_on_map = state.shows_weak_points()
+        && matches!(&action, Action::Set { name, .. } if name == "global.load");
+    let is_trying = super::every_action::is_trying(state) || is_load_on_map;
+    let effect = effect_of(&action);
+    let is_history = matches!(action, Action::Undo | Action::Redo);
+    let is_double = choose(3) == 0 && !is_history;
+    trail.push(format!("{action:.200?}{}", if is_double { " twice" } else { "" }));
+    let once = settle(Rc::clone(state).after_all(vec![action, Action::EndGesture]));
+    let is_changed = stored(&once) != before;
+    assert!(
+        !is_changed || effect == Effect::Edit || effect == Effect::Setting && !is_trying,
+        "{trail:#?}"
+    );
+    if is_history {
+        let [old, new] = [&mode, once.settings.mode()].map(|mode| mode.trials().count());
+        assert!(new <= old, "a trial has reopened: {trail:#?}");
+    } else if is_changed {
+        assert_eq!(
+            stored(&Rc::clone(&once).after(Action::Undo)),
+            before,
+            "one undo step: {trail:#?}"
+        );
     }
-}
-
-/// True if the design has something that only a trial sets.
-fn has_tried_value(design: &Value) -> bool {
-    let text = design.to_string();
-    ["\"500ms\"", "\"pause\"", "\"7ms\"", "\"3%\"", "\"1%\"", "\"9%\"", "\"timeout\":\"3s\""]
-        .iter()
-        .any(|value| text.replace("\"calls.api->db.timeout\":\"3s\"", "").contains(value))
+    if is_double && effect == Effect::Edit && !matches!(repeated, Action::Write(..)) {
+        let twice = Rc::clone(state).after_all(vec![first, repeated]);
+        assert_eq!(stored(&twice), stored(&once), "{trail:#?}");
+        assert!(!is_changed || stored(&twice.after(Action::Undo)) == before, "{trail:#?}");
+    } else if is_double && effect == Effect::None {
+        *state = settle(Rc::clone(state).after_all(vec![first, repeated]));
+        assert_eq!(stored(state), before, "{trail:#?}");
+        return row;
+    }
+    *state = once;
+    row
 }
 
 fn the_stored_text_changes_only_by_edits(sample: Sample) {
-    let (mut trial_count, mut edit_count) = (0, 0);
+    let opened = settle(saved_shop());
+    let starts = [Rc::clone(&opened), act(&opened, WeakPointAction::Open(WeakPointFigure::Map))];
+    let mut untried: Vec<_> = DRAWS.iter().map(|(name, ..)| Some(*name)).collect();
     for seed in sample.campaign(0..600) {
         let mut choose = chooser(seed);
-        let (mut state, mut trail) = (saved_shop(), Vec::new());
+        let (mut state, mut trail) = (Rc::clone(&starts[choose(2)]), vec![format!("seed {seed}")]);
+        let mut may_hold_test = false;
         for _ in 0..ACTIONS_PER_SEQUENCE {
-            let before = stored(&state);
-            let kind = choose(8);
-            if kind == 0 {
+            let activity = state.settings.mode().activity().cloned();
+            if choose(12) == 0 {
                 trail.push("reload".to_owned());
-                state = reloaded(&state);
+                let before = stored(&state);
+                state = settle(reloaded(&state));
+                assert_eq!(stored(&state), before, "{trail:#?}");
             } else {
-                let draw = if kind < 3 { random_action } else { random_look };
-                let action = draw(&state, &mut choose);
-                trail.push(format!("{action:.200?}"));
-                state = state.after(action).after(Action::EndGesture);
+                untried[take_random_action(&mut state, &mut choose, &mut trail)] = None;
             }
-            let is_changed = stored(&state) != before;
-            assert!(!is_changed || matches!(kind, 1 | 2), "{trail:#?}");
-            let design = stored_design(&state);
-            assert!(!has_tried_value(&design), "{design}: {trail:#?}");
+            let is_kept = trail
+                .last()
+                .is_some_and(|it| it.starts_with("KeepTrial") || it.starts_with("Race(Keep"));
+            may_hold_test |= is_kept && keeps_its_settings(activity.as_ref());
+            let mut design = stored_design(&state);
             assert_eq!(design["story"]["claim"], "Our shop.", "{trail:#?}");
-            trial_count += usize::from(state.settings.designs().differ());
-            edit_count += usize::from(is_changed);
+            assert_eq!(design["duration"], "2s", "{trail:#?}");
+            design["title"].take();
+            assert!(may_hold_test || !design.to_string().contains(".07"), "{design}: {trail:#?}");
         }
     }
-    assert!(trial_count > 0 && edit_count > 0);
+    // The rest belongs to labs, which `shared_screens` covers.
+    untried.retain(|name| {
+        name.is_some_and(|it| !["Introduce", "Reset", "Choose"].iter().any(|lab| it.contains(lab)))
+    });
+    assert!(!sample.is_whole || untried.is_empty(), "{untried:?}");
+}
+
+/// True for previewed settings, and for a comparison of two runs, which may differ in a test slider.
+fn keeps_its_settings(activity: Option<&Activity>) -> bool {
+    match activity {
+        Some(Activity::Comparing(race)) => race.fix_side().is_none(),
+        activity => activity == Some(&Activity::PreviewingSettings),
+    }
 }
 
 property_test!(the_stored_text_changes_only_by_edits);
@@ -147,19 +161,70 @@ fn an_experiment_ends_with_the_authors_design() {
 }
 
 #[test]
-fn an_edit_during_a_trial_is_saved_without_the_trial() {
+fn no_test_slider_outlasts_its_comparison() {
+    let saved = saved_shop().after(set_control("nodes.api.replicas", "3", false));
+    let slide = || set_control("global.load", "2", false);
+    let undone = apply_fix(Rc::clone(&saved).after(find_fix()).after(slide())).after(Action::Undo);
+    let edited = Rc::clone(&saved).after(compare()).after_all(vec![slide(), Action::Editor(true)]);
+    let kept = Rc::clone(&saved).after(compare()).after(slide());
+    let kept = kept.after(Action::Race(RaceCommand::Keep(SideId(1))));
+    for state in [undone, edited, kept] {
+        assert!(state.settings.mode().activity().is_none() && !state.race.is_active());
+        assert_eq!((stored(&state), value_of(&state)), (stored(&saved), value_of(&saved)));
+    }
+}
+
+#[test]
+fn a_linked_design_keeps_no_slider_of_its_comparison_either() {
+    let compared = shop().after(compare()).after(set_control("global.load", "2", false));
+    assert_eq!(value_of(&compared.after(Action::Editor(true))), value_of(&shop()));
+}
+
+#[test]
+fn keeping_an_incident_adds_one_fault_and_nothing_else() {
+    let map = act(&settle(saved_shop()), WeakPointAction::Open(WeakPointFigure::Map));
+    let ticked =
+        with_timeout(&settle(map.after(set_control("global.load", "2", false))), "api->db");
+    let watched = act(&ticked, WeakPointAction::Watch("db:hang".to_owned()));
+    let tested = watched.after(set_control("global.latency", "7ms", false));
+    assert_eq!(stored(&tested), stored(&saved_shop()));
+    let kept = tested.after_all(vec![Action::KeepTrial, Action::KeepTrial]);
+    let mut design = stored_design(&kept);
+    assert_eq!(design["faults"].as_array_mut().unwrap().pop().unwrap()["fault"], "pause");
+    assert_eq!((design, kept.settings.mode()), (value_of(&saved_shop()), &Mode::Viewing));
+}
+
+#[test]
+fn a_cell_has_its_own_numbers_again_after_its_fix_is_discarded() {
+    let map = act(&settle(saved_shop()), WeakPointAction::Open(WeakPointFigure::Map));
+    let watched = act(&map, WeakPointAction::Watch("db:crash".to_owned()));
+    let mut fix = find_fix();
+    if let Action::Race(RaceCommand::Fix(fix)) = &mut fix {
+        fix.changes.pop();
+    }
+    let discarded =
+        settle(settle(Rc::clone(&watched).after(fix)).after(Action::Race(RaceCommand::Stop)));
+    assert!(discarded.comparison_run().is_none() && **discarded.design() == **watched.design());
+    assert_eq!(discarded.screen.statement, watched.screen.statement);
+}
+
+#[test]
+fn a_design_that_is_pasted_over_the_text_is_another_design() {
+    let other = super::weak_points::calm_design().to_string();
+    let editing = saved_shop().after(Action::Editor(true));
+    let cleared = Rc::clone(&editing).after(Action::Write(String::new(), Err("empty".to_owned())));
+    let pasted = cleared.after(Action::Write(other.clone(), Ok(other)));
+    let identity = |state: &State| SavedContent::of(state).identity();
+    assert_ne!(identity(&pasted), identity(&editing));
+    assert_eq!(identity(&pasted.after(Action::Undo)), identity(&editing));
+}
+
+#[test]
+fn a_new_title_during_a_trial_is_saved_without_the_trial() {
     let mut expected = value_of(&saved_shop());
-    let tried = saved_shop().after(find_fix()).after(set_control("global.load", "2", false));
-    let edited = tried.after(set_control("nodes.api.label", "Checkout", false));
-    expected["nodes"]["api"]["label"] = "Checkout".into();
-    assert_eq!(stored_design(&edited), expected);
-    assert_eq!(value_of(&edited)["global"]["load"], 2.0);
-    let renamed =
-        Rc::clone(&edited).after(experiment(&edited)).after(Action::Rename("Shop".into()));
     expected["title"] = "Shop".into();
-    assert_eq!(stored_design(&renamed), expected);
-    let fixed = stored_design(&apply_fix(edited));
-    assert_eq!((&fixed["faults"][1]["target"], &fixed["global"]), (&json!("api/1"), &Value::Null));
+    let tried = saved_shop().after(find_fix()).after(set_control("global.load", "2", false));
+    assert_eq!(stored_design(&tried.after(Action::Rename("Shop".into()))), expected);
 }
 
 #[test]

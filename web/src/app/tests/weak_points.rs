@@ -11,7 +11,7 @@ use crate::store::Ownership;
 use crate::store::weak_points::{Fixes, WeakPointAction};
 
 /// Reviews and orders share the threads of one service, and only reviews use the cache.
-fn calm_design() -> serde_json::Value {
+pub(super) fn calm_design() -> serde_json::Value {
     json!({
         "v": 1, "duration": "15s",
         "requests": { "review": { "weight": 1 }, "order": { "weight": 1 } },
@@ -29,7 +29,7 @@ fn visit_calm(query: &str) -> Rc<State> {
     visit(&format!("?{query}#s1={}", pack(&calm_design())))
 }
 
-fn act(state: &Rc<State>, action: WeakPointAction) -> Rc<State> {
+pub(super) fn act(state: &Rc<State>, action: WeakPointAction) -> Rc<State> {
     settle(Rc::clone(state).after(Action::WeakPoints(action)))
 }
 
@@ -37,14 +37,17 @@ fn cell(state: &State, id: &str) -> MapCell {
     state.weak_point_map().unwrap().cells().find(|cell| cell.id == id).unwrap().clone()
 }
 
-fn with_timeout(state: &Rc<State>) -> Rc<State> {
+pub(super) fn with_timeout(state: &Rc<State>, call: &str) -> Rc<State> {
     let change = ProposedChange {
         text: "Time out calls to Ratings.".to_owned(),
         gain: String::new(),
         cost: String::new(),
-        set: vec!["calls.api->reviews.timeout=30ms".to_owned()],
+        set: vec![format!("calls.{call}.timeout=30ms")],
     };
-    act(state, WeakPointAction::Fixes(Fixes::Found(vec![(change, true)])))
+    act(
+        &act(state, WeakPointAction::Fixes(Fixes::Searching)),
+        WeakPointAction::Fixes(Fixes::Found(vec![(change, true)])),
+    )
 }
 
 #[test]
@@ -54,7 +57,7 @@ fn only_the_page_of_a_design_without_an_incident_opens_on_the_map() {
     assert!(opened.screen.statement.text().starts_with("If Ratings service hangs"));
     let worst = cell(&opened, "reviews:hang");
     assert!(worst.is_selected && worst.state == CellState::Spreading);
-    assert!(opened.shown_controls().iter().any(|control| control.name == "global.load"));
+    assert!(opened.sliders().shown().iter().any(|control| control.name == "global.load"));
     for query in ["embed=1", "e=9", "figure=system", "tab=log"] {
         assert_eq!(visit_calm(query).screen.weak_points, None, "{query}");
     }
@@ -71,11 +74,11 @@ fn the_incident_of_a_cell_is_a_trial_until_it_is_kept() {
         let watched = act(&opened, WeakPointAction::Watch("api:crash".to_owned()));
         assert!(!watched.shows_weak_points() && watched.misses_own_slo());
         assert!(matches!(watched.screen.statement, Statement::Diagnosis(_)));
-        assert_eq!(**watched.settings.designs().authored(), **opened.design());
+        assert_eq!(**watched.settings.authored(), **opened.design());
         let back = settle(Rc::clone(&watched).after(Action::DiscardTrial));
         assert!(**back.design() == **opened.design() && cell(&back, "api:crash").is_selected);
         let kept = settle(watched.after(Action::KeepTrial));
-        assert!(kept.settings.designs().authored().faults == 1 && !kept.shows_weak_points());
+        assert!(kept.settings.authored().faults == 1 && !kept.shows_weak_points());
     }
 }
 
@@ -115,7 +118,10 @@ fn the_numbers_name_their_run_while_the_statement_is_about_another() {
     let caption = |state: &State| state.screen.numbers_caption.clone();
     let opened = visit_calm("");
     assert_eq!(caption(&opened).unwrap(), "While nothing fails");
-    assert_eq!(caption(&with_timeout(&opened)).unwrap(), "While nothing fails, before the changes");
+    assert_eq!(
+        caption(&with_timeout(&opened, "api->reviews")).unwrap(),
+        "While nothing fails, before the changes"
+    );
     assert_eq!(caption(&act(&opened, WeakPointAction::Watch("api:crash".to_owned()))), None);
     let with_incident = act(&visit(&own_design()), WeakPointAction::Open(WeakPointFigure::Map));
     assert_eq!(caption(&with_incident).unwrap(), "With the design's incident");
@@ -133,14 +139,14 @@ fn a_cell_has_the_percentage_of_all_requests_that_fail() {
 #[test]
 fn a_ticked_change_alters_the_cells_and_only_apply_alters_the_design() {
     let opened = visit_calm("");
-    let ticked = with_timeout(&opened);
+    let ticked = with_timeout(&opened, "api->reviews");
     let fixed = cell(&ticked, "reviews:hang");
     assert!(fixed.state == CellState::Failing && fixed.is_changed);
     assert!(!cell(&ticked, "api:crash").is_changed && ticked.design() == opened.design());
     let unticked = act(&ticked, WeakPointAction::Tick(0));
     assert_eq!(cell(&unticked, "reviews:hang").state, CellState::Spreading);
-    let applied = act(&ticked, WeakPointAction::Apply);
-    assert!(applied.design().text().contains("30ms") && applied.weak_points.fixes().is_none());
+    let applied = settle(ticked.after_all(vec![Action::KeepTrial, Action::KeepTrial]));
+    assert!(applied.design().text().contains("30ms") && applied.settings.mode().fixes().is_none());
     assert!(applied.comparison_run().is_none() && applied.view.changes.is_empty());
     assert_eq!(cell(&applied, "reviews:hang").state, CellState::Failing);
     assert_eq!(**applied.after(Action::Undo).design(), **opened.design());
@@ -161,7 +167,7 @@ fn every_shared_form_shows_the_figure_the_cell_and_the_changes() {
     let table = act(&opened, WeakPointAction::Open(WeakPointFigure::Table));
     let screens = [
         act(&table, WeakPointAction::Select("api:crash".to_owned())),
-        with_timeout(&opened),
+        with_timeout(&opened, "api->reviews"),
         act(&opened, WeakPointAction::Watch("reviews:hang".to_owned())),
         settle(Rc::clone(&opened).after(Action::Figure("system".to_owned()))),
         opened,
@@ -169,4 +175,26 @@ fn every_shared_form_shows_the_figure_the_cell_and_the_changes() {
     let lab = netsplit_labs::presets::first().document();
     let problems: Vec<_> = screens.iter().flat_map(|screen| differences(screen, &lab)).collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn the_statement_of_the_map_returns_after_a_drag_and_reset() {
+    let opened = visit_calm("");
+    for reset in [Action::Reset, Action::ResetStep] {
+        let dragged = drag(Rc::clone(&opened), "global.latency", "5ms");
+        assert_ne!(dragged.screen.statement, opened.screen.statement);
+        assert_eq!(settle(dragged.after(reset)).screen.statement, opened.screen.statement);
+    }
+}
+
+#[test]
+fn a_link_with_ticked_changes_opens_their_list() {
+    let ticked = with_timeout(&visit_calm(""), "api->reviews");
+    for sender in [act(&ticked, WeakPointAction::Tick(0)), ticked] {
+        let recipient = visit(&address_bar_link(&sender));
+        assert_eq!(recipient.settings.mode().fixes(), sender.settings.mode().fixes());
+    }
+    let released = visit_calm("changes=calls.api-%3Ereviews.timeout%3D30ms");
+    let Some(Fixes::Found(rows)) = released.settings.mode().fixes() else { panic!("no list") };
+    assert_eq!((&*rows[0].0.text, rows[0].1), ("Set calls.api->reviews.timeout to 30ms.", true));
 }

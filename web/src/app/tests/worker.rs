@@ -46,7 +46,7 @@ pub(super) fn visit(address: &str) -> Rc<State> {
 
 pub(super) fn open_screen(link: &Link) -> Rc<State> {
     let opened = OpenedLink::of(link).unwrap();
-    settle(Rc::new(State::start(&opened, Environment::default())).process_requests())
+    settle(start(&opened, Environment::default()))
 }
 
 /// Delivers everything that the page waits for.

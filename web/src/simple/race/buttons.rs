@@ -16,7 +16,7 @@ use crate::ui::setting_name::setting_name;
 fn send(state: &StateHandle, command: RaceCommand) -> Callback<MouseEvent> {
     state.dispatcher().callback(move |_| {
         // The button disappears with the race.
-        if matches!(command, RaceCommand::Toggle | RaceCommand::Keep(_)) {
+        if matches!(command, RaceCommand::Toggle | RaceCommand::Stop | RaceCommand::Keep(_)) {
             focus_after_render(".top .compare");
         }
         Action::Race(command.clone())
@@ -52,7 +52,7 @@ pub(in crate::simple) fn toolbar(state: &StateHandle) -> Html {
                     <button type="button" class="quiet" aria-label="Compare with the previous run" title="The run before your last change, such as another load" onclick={send(state, RaceCommand::PreviousRun)}>{ Icon::Undo.draw() }<span>{ "Previous run" }</span></button>
                 }
                 <button type="button" class="quiet" aria-label="Swap sides" onclick={send(state, RaceCommand::Swap)}>{ Icon::Swap.draw() }<span>{ "Swap sides" }</span></button>
-                <button type="button" class="quiet" aria-label="Stop comparing" onclick={send(state, RaceCommand::Toggle)}>{ Icon::Close.draw() }<span>{ "Stop comparing" }</span></button>
+                <button type="button" class="quiet" aria-label="Stop comparing" onclick={send(state, RaceCommand::Stop)}>{ Icon::Close.draw() }<span>{ "Stop comparing" }</span></button>
             </div>
         }
     }
@@ -61,7 +61,7 @@ pub(in crate::simple) fn toolbar(state: &StateHandle) -> Html {
 pub(super) fn apply_fix(state: &StateHandle) -> Html {
     html! {
         if let Some(side) = state.race.fix_side() {
-            <button type="button" class="quiet" onclick={send(state, RaceCommand::Toggle)}>{ "Discard" }</button>
+            <button type="button" class="quiet" onclick={send(state, RaceCommand::Stop)}>{ "Discard" }</button>
             <button type="button" class="primary" onclick={send(state, RaceCommand::Keep(side))}>{ if state.race.is_fix() { "Apply the fix" } else { "Apply the change" } }</button>
         }
     }
@@ -118,7 +118,7 @@ pub(crate) fn side_switch(state: &StateHandle) -> Html {
             <div class="seg" role="group" aria-label="Side">{ for variants.iter().enumerate().map(button) }</div>
             if state.layout.section() == Some(Section::Settings) {
                 <p>{ if state.race.fix_follows_edits() {
-                    "The fix is applied on top of your changes."
+                    "Changes here only test the fix. Apply saves the fix alone."
                 } else {
                     "Design settings change this side only. Latency, load, faults and the stage's sliders act on both."
                 } }</p>

@@ -3,7 +3,7 @@
 pub(crate) mod buttons;
 pub(super) mod curves;
 mod pane;
-mod statement;
+pub(crate) mod statement;
 
 use netsplit_base::params::counted;
 use netsplit_base::summary::{Metric, Summary};
@@ -12,36 +12,8 @@ use yew::prelude::*;
 
 use super::{results, stage};
 use crate::evidence::value::value_with_previous;
-use crate::store::race::{RaceReport, Variant};
-use crate::store::{Action, StateHandle};
-use crate::workers::reader;
-
-/// Asks the workers for the designs of a race and for its statement.
-#[hook]
-pub(crate) fn use_race(state: &StateHandle, is_visible: bool) {
-    let dispatch = state.dispatcher();
-    use_effect_with(state.race.opening().cloned(), move |opening| {
-        if let Some(opening) = opening {
-            reader::ask(opening.request.clone(), move |pair| {
-                let pair = pair.unwrap_or_else(|| Err("The designs could not be read.".to_owned()));
-                dispatch.dispatch(Action::Raced(RaceReport::Paired(pair)));
-            });
-        }
-    });
-    let is_in_flight = use_mut_ref(|| false);
-    // The link's lesson step may still change the settings.
-    let is_opening = state.runs.summary().is_none() && state.edits.is_busy();
-    if let Some(key) = state.race.wanted_lineup(&state.settings).filter(|_| !is_opening)
-        && !is_in_flight.replace(true)
-    {
-        let dispatch = state.dispatcher();
-        reader::ask(state.race.lineup_request(&state.settings), move |lineup| {
-            is_in_flight.replace(false);
-            dispatch.dispatch(Action::Raced(RaceReport::LinedUp(key, lineup)));
-        });
-    }
-    statement::use_trade_off(state, is_visible);
-}
+use crate::store::StateHandle;
+use crate::store::race::Variant;
 
 pub(super) fn draw(state: &StateHandle, statement: Html) -> Html {
     html! {
@@ -63,8 +35,8 @@ fn sides(state: &StateHandle) -> Html {
                         { numbers(state, &metrics, state.runs.incidents().complete(&run.summary)) }
                         { results::check_summary(state, &run.summary, false) }
                     }
-                    if variant.skipped_count > 0 {
-                        <p class="c-skipped">{ format!("Runs without {} that this design cannot take.", counted(variant.skipped_count, "shared change")) }</p>
+                    if !variant.skipped.is_empty() {
+                        <p class="c-skipped">{ format!("Runs without {} that this design cannot take.", counted(variant.skipped.len(), "shared change")) }</p>
                     }
                 </div>
                 { pane::draw(state, index) }

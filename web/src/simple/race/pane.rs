@@ -37,7 +37,7 @@ pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
     let cursor = state.playback.cursor();
     let shows_chart = shows_charts(state);
     let wanted = Wanted {
-        at: (!shows_chart && !state.workspace.is_open()).then_some(cursor),
+        at: (!shows_chart && !state.is_editing()).then_some(cursor),
         figure: options.allows_figure().then(|| state.figure_query(state.stage().wanted_figure())),
         needs_frame: !state.playback.is_playing(),
         finding: wanted_finding(state, index),

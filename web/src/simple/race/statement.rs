@@ -9,7 +9,7 @@ use crate::store::{Action, DEBOUNCE_MS, StateHandle};
 use crate::workers::reader;
 
 #[hook]
-pub(super) fn use_trade_off(state: &StateHandle, is_visible: bool) {
+pub(crate) fn use_trade_off(state: &StateHandle, is_visible: bool) {
     let wanted = state
         .trade_off_key(&state.screen)
         .filter(|_| is_visible && state.screen.statement == Statement::Pending);

@@ -13,25 +13,29 @@ const NO_FIX: &str = "No change was found that clears a weak point without doing
 
 /// The buttons that start the search, and that end it. A block and a downloaded file cannot load the tools.
 pub(in crate::simple) fn button(state: &StateHandle) -> Html {
-    let act = state.dispatcher().callback(Action::WeakPoints);
-    let is_open = state.weak_points.fixes().is_some() || !state.view.changes.is_empty();
+    let dispatch = state.dispatcher();
+    let is_open = state.settings.mode().fixes().is_some();
     let has_harm = state.weak_points.shown().is_some_and(|table| table.has_harm());
     // One button does both, so that it keeps the focus.
-    let name = match state.weak_points.fixes() {
+    let name = match state.settings.mode().fixes() {
         Some(Fixes::Searching) => "Cancel",
         Some(Fixes::Found(changes)) if changes.is_empty() => "Close",
         _ if is_open => "Discard",
         _ => "Find fixes",
     };
-    let toggle = act.reform(move |_: MouseEvent| {
-        if is_open { WeakPointAction::Discard } else { WeakPointAction::Fixes(Fixes::Searching) }
+    let toggle = dispatch.callback(move |_: MouseEvent| {
+        if is_open {
+            Action::DiscardTrial
+        } else {
+            Action::WeakPoints(WeakPointAction::Fixes(Fixes::Searching))
+        }
     });
     html! {
-        if is_open || has_harm && !state.lacks_results() && !host::is_present() {
+        if is_open || has_harm && !state.lacks_results() && !host::is_present() && !state.view.is_embed {
             <div class="c-fix-buttons">
                 <button type="button" class={classes!((!is_open).then_some("find-fix"))} onclick={toggle}>{ name }</button>
-                if !state.view.changes.is_empty() {
-                    <button type="button" class="primary" onclick={act.reform(|_| WeakPointAction::Apply)}>{ "Apply" }</button>
+                if is_open && !state.view.changes.is_empty() {
+                    <button type="button" class="primary" onclick={dispatch.callback(|_| Action::KeepTrial)}>{ "Apply" }</button>
                 }
             </div>
         }
@@ -40,7 +44,7 @@ pub(in crate::simple) fn button(state: &StateHandle) -> Html {
 
 pub(in crate::simple) fn draw(state: &StateHandle) -> Option<Html> {
     let dispatch = state.dispatcher();
-    let content = match state.weak_points.fixes().filter(|_| state.shows_weak_points())? {
+    let content = match state.settings.mode().fixes().filter(|_| state.shows_weak_points())? {
         Fixes::Searching => html! { <Search design={state.survey_key()} {dispatch} /> },
         Fixes::Failed(problem) => html! { <p role="alert">{ problem }</p> },
         Fixes::Found(changes) if changes.is_empty() => html! { <p role="status">{ NO_FIX }</p> },

@@ -62,7 +62,7 @@ fn progress(state: &StateHandle) -> Html {
 pub(super) fn open_button(state: &StateHandle) -> Html {
     let open = |_| Action::WeakPoints(WeakPointAction::Open(WeakPointFigure::Map));
     html! {
-        if state.screen.scorecard.is_some() && !state.view.is_embed && !state.is_watching_cell() {
+        if state.screen.scorecard.is_some() && !state.view.is_embed && state.settings.mode().watched_fault().is_none() {
             <button type="button" class="quiet c-review" onclick={state.dispatcher().callback(open)}>{ "What breaks it?" }</button>
         }
     }

@@ -4,25 +4,22 @@ use netsplit_scenario::scenario::DIAGRAM;
 use netsplit_session::race::fix::PendingFix;
 use netsplit_session::race::lineup::SideDefinition;
 use netsplit_session::race::split::{Choice, Pair, Split, SplitRequest};
-use netsplit_session::session::Design;
+use netsplit_session::session::{Design, EditCommand};
 
 use super::Race;
 use super::setup::{Home, RaceSetup, Seeded, SideId, Trigger, side_name};
-use crate::store::comparison::{Comparison, PendingReference};
+use crate::store::change::{Layer, PendingChange};
+use crate::store::comparison::Comparison;
 use crate::store::message::{
-    ComparisonMessage, Effects, ErrorsMessage, InspectorMessage, LayoutMessage, PinsMessage,
-    SettingsMessage, ViewMessage, WorkspaceMessage, effects,
+    EditsMessage, Effects, ErrorsMessage, InspectorMessage, LayoutMessage, PinsMessage,
+    SettingsMessage, ViewMessage, effects,
 };
 use crate::store::settings::Settings;
-use crate::store::trial::Intent;
 use crate::store::{HistoryMode, Section};
 use crate::ui::shared::Shared;
 
 /// The slider beside a fix for a failure that has no trigger.
 const LOAD_SLIDER: &str = "global.load";
-
-const OUTDATED_FIX: &str =
-    "The fix no longer applies, because it does not fit the edited design. Find a fix again.";
 
 /// A fix that the search has found.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -48,6 +45,8 @@ impl FoundFix {
 pub enum RaceCommand {
     /// Splits the stage on the last change of design, or stops comparing.
     Toggle,
+    /// Stops comparing.
+    Stop,
     /// Compares with the run before the last change, even if that changed only a condition or the seed.
     PreviousRun,
     /// Shows two scenarios, given as JSON, and leaves the author's design as it is.
@@ -81,12 +80,11 @@ enum Purpose {
     Compare(Vec<Choice>),
     Experiment,
     ShowFix(FoundFix),
-    ApplyFix,
 }
 
 impl Race {
     pub(super) fn execute(
-        &mut self,
+        &self,
         command: RaceCommand,
         settings: &Settings,
         comparison: &Comparison,
@@ -94,48 +92,38 @@ impl Race {
         let mut setup = (*self.setup).clone();
         let mut run = (settings.design().clone(), settings.seed());
         let mut mode = HistoryMode::Replace;
-        let authored = settings.designs().authored();
         let versions =
             || settings.earlier_versions(comparison.reference_run().map(|run| &run.design));
         match command {
-            RaceCommand::Keep(side) if self.fix_side() == Some(side) => {
-                return self.apply_fix(side, settings);
-            }
-            RaceCommand::Keep(side) if self.fix_side().is_none() && !self.is_experiment() => {
-                return self.end(self.run_of(side).unwrap_or(run), Intent::Edit);
-            }
             RaceCommand::Toggle if !setup.is_readers() && !setup.is_of_step => {
-                return self.open(Split::LastChange(versions()), settings);
+                return compare(Split::LastChange(versions()), settings);
             }
-            RaceCommand::Toggle | RaceCommand::Keep(_) => return self.stop(settings),
+            RaceCommand::Experiment(pair) => {
+                return open(&run.0, Split::Scenarios(pair), Purpose::Experiment, settings);
+            }
+            RaceCommand::Apply(change) => return save(change, Vec::new(), None, true),
+            RaceCommand::Fix(fix) => {
+                let split = Split::Fix(fix.for_design(&run.0));
+                return open(&run.0, split, Purpose::ShowFix(fix), settings);
+            }
+            // The race may have ended since the click.
+            _ if !setup.is_readers() && !setup.is_of_step => return Effects::new(),
+            RaceCommand::Keep(side) if self.fix_side().unwrap_or(side) == side => {
+                return self.keep(side, settings);
+            }
+            RaceCommand::Toggle | RaceCommand::Stop | RaceCommand::Keep(_) => return self.stop(),
             RaceCommand::PreviousRun => {
                 let Some(seed) = settings.replaced_seed() else {
-                    return self.open(Split::PreviousRun(versions()), settings);
+                    return compare(Split::PreviousRun(versions()), settings);
                 };
                 setup =
                     RaceSetup::of_pair(&[(run.0.clone(), seed), run.clone()], ["", ""], SideId(1));
                 mode = HistoryMode::Push;
             }
-            RaceCommand::Experiment(pair) => {
-                return self.open_from(
-                    &run.0,
-                    Split::Scenarios(pair),
-                    Purpose::Experiment,
-                    settings,
-                );
-            }
-            RaceCommand::Apply(change) => {
-                let split = Split::Carried(change);
-                return self.open_from(authored, split, Purpose::ApplyFix, settings);
-            }
-            RaceCommand::Fix(fix) => {
-                let split = Split::Fix(fix.for_design(&run.0));
-                return self.open_from(&run.0, split, Purpose::ShowFix(fix), settings);
-            }
             RaceCommand::Choose(choice) => {
                 let split = Split::Overrides([Vec::new(), vec![choice.setting]]);
                 let (home, _) = self.home_run().unwrap_or(run);
-                return self.open_from(&home, split, Purpose::Compare(setup.choices), settings);
+                return open(&home, split, Purpose::Compare(setup.choices), settings);
             }
             RaceCommand::Edit(side) => {
                 let switches = setup.edited.is_some_and(|edited| edited != side);
@@ -150,109 +138,39 @@ impl Race {
             }
             RaceCommand::Swap => setup.sides.reverse(),
         }
-        effects![SettingsMessage::Race(Shared::new(setup), run, mode, Intent::Trial)]
+        effects![SettingsMessage::Compare(Shared::new(setup), run, mode)]
     }
 
     fn home_run(&self) -> Option<Seeded> {
         self.run_of(self.setup.home_side()?)
     }
 
-    /// Stops comparing. A reader keeps the sliders that they have moved, unless those were only a test.
-    fn stop(&self, settings: &Settings) -> Effects {
-        let shown = (settings.design().clone(), settings.seed());
-        if self.is_of_step() {
-            return self.end(shown, Intent::Trial);
+    /// Stops comparing. A lab keeps the sliders that its reader has moved, unless they tested a fix.
+    fn stop(&self) -> Effects {
+        effects![SettingsMessage::EndRace(self.home_run().filter(|_| self.fix_side().is_none()))]
+    }
+
+    /// Saves the difference between the sides, which lacks the tests that they share.
+    fn keep(&self, side: SideId, settings: &Settings) -> Effects {
+        let other = self.variants.iter().find(|variant| variant.id != side);
+        let (Some(kept), Some(other)) =
+            (self.variant(side), other.filter(|_| !self.is_experiment()))
+        else {
+            return self.stop();
+        };
+        let is_fix = self.fix_side().is_some();
+        match (&kept.wanted, &other.wanted) {
+            (Ok(run), _) if settings.is_scratch() && !is_fix => {
+                effects![SettingsMessage::EndRace(Some(run.clone()))]
+            }
+            (Ok((design, seed)), Ok((other_design, other_seed))) => {
+                let seed = (seed != other_seed).then_some(*seed);
+                save([other_design.json(), design.json()], other.skipped.clone(), seed, is_fix)
+            }
+            (Err(problem), _) | (_, Err(problem)) => {
+                effects![ErrorsMessage::Report(problem.clone())]
+            }
         }
-        let (design, seed) = self.home_run().unwrap_or(shown);
-        let was_test = settings.is_saved() || self.fix_side().is_some() || self.is_experiment();
-        let design = if was_test { settings.designs().authored().clone() } else { design };
-        self.end((design, seed), Intent::Edit)
-    }
-
-    fn end(&self, run: Seeded, intent: Intent) -> Effects {
-        let mut effects =
-            effects![SettingsMessage::Race(Shared::default(), run, HistoryMode::Push, intent)];
-        effects.extend(self.setup.returns_to_editor.then(|| WorkspaceMessage::Toggle(true).into()));
-        effects
-    }
-
-    /// Asks for the author's design with the difference between the sides, which lacks the tests that they share.
-    fn apply_fix(&mut self, side: SideId, settings: &Settings) -> Effects {
-        let (Some((home, _)), Some(variant)) = (self.home_run(), self.variant(side)) else {
-            return Effects::new();
-        };
-        let fixed = match &variant.wanted {
-            Err(problem) => return effects![ErrorsMessage::Report(problem.clone())],
-            Ok(_) if variant.skipped_count > 0 && self.fix_follows_edits() => {
-                return effects![ErrorsMessage::Report(OUTDATED_FIX.to_owned())];
-            }
-            Ok((design, _)) => design.json(),
-        };
-        let split = Split::Carried([home.json(), fixed]);
-        self.open_from(settings.designs().authored(), split, Purpose::ApplyFix, settings)
-    }
-
-    fn open(&mut self, split: Split, settings: &Settings) -> Effects {
-        self.open_from(settings.design(), split, Purpose::Compare(Vec::new()), settings)
-    }
-
-    fn open_from(
-        &mut self,
-        design: &Shared<Design>,
-        split: Split,
-        purpose: Purpose,
-        settings: &Settings,
-    ) -> Effects {
-        if settings.invalid_draft().is_some() {
-            return effects![WorkspaceMessage::DraftBlocksChange];
-        }
-        let [scenario, original] = [design, settings.defaults()].map(Shared::scenario);
-        let request = SplitRequest { split, scenario, original };
-        self.opening = Some(Shared::new(Opening { request, purpose }));
-        Effects::new()
-    }
-
-    /// Continues with the designs that the worker has built.
-    pub(super) fn receive_pair(
-        &mut self,
-        pair: Result<Pair, String>,
-        settings: &Settings,
-        is_editing: bool,
-    ) -> Effects {
-        let Some(opening) = self.opening.take() else { return Effects::new() };
-        let mut effects = effects![LayoutMessage::ShowDialog(None)];
-        let Pair { designs, choices } = match pair {
-            Ok(pair) => pair,
-            Err(problem) => {
-                effects.push(ErrorsMessage::Report(problem).into());
-                return effects;
-            }
-        };
-        let runs: [Seeded; 2] = designs.map(|design| (design.into(), settings.seed()));
-        effects.extend(match &opening.purpose {
-            Purpose::Compare(offered) => {
-                let choices = [&choices[..], offered].concat();
-                // A lab's choice is only an offer, so the reader's design stays the page's.
-                let edited = SideId(u8::from(choices.is_empty()));
-                let setup = RaceSetup { choices, ..RaceSetup::of_pair(&runs, ["", ""], edited) };
-                start_comparison(&runs, setup)
-            }
-            Purpose::Experiment => {
-                let setup = RaceSetup::of_pair(&runs, ["", ""], SideId(1));
-                let setup = RaceSetup { home: Some(Home::OffStage), ..setup };
-                start_comparison(&runs, setup)
-            }
-            Purpose::ShowFix(fix) => start_fix(&runs, fix, is_editing),
-            Purpose::ApplyFix => {
-                // An applied fix is compared with the author's design, and not with a test of the trigger.
-                let [(design, seed), fixed] = runs;
-                let mut effects = self.end(fixed, Intent::Edit);
-                effects
-                    .insert(1, ComparisonMessage::Fetch(PendingReference { design, seed }).into());
-                effects
-            }
-        });
-        effects
     }
 
     /// Decides whether a control that is about to change acts on both sides. Earlier changes keep their scope.
@@ -276,41 +194,85 @@ impl Race {
     }
 }
 
+/// Edits the author's design by the change from one scenario to another, except at some paths.
+fn save(change: [String; 2], except: Vec<String>, seed: Option<u32>, is_compared: bool) -> Effects {
+    let edit = EditCommand::Carry(change, except);
+    effects![
+        LayoutMessage::ShowDialog(None),
+        EditsMessage::Prepend(PendingChange::on(Layer::Design { seed, is_compared }, edit))
+    ]
+}
+
+fn compare(split: Split, settings: &Settings) -> Effects {
+    open(settings.design(), split, Purpose::Compare(Vec::new()), settings)
+}
+
+fn open(design: &Shared<Design>, split: Split, purpose: Purpose, settings: &Settings) -> Effects {
+    let [scenario, original] = [design, settings.defaults()].map(Shared::scenario);
+    let request = SplitRequest { split, scenario, original };
+    effects![EditsMessage::Prepend(PendingChange::Split(Opening { request, purpose }))]
+}
+
+impl Opening {
+    /// Opens the race with the designs that the worker has built.
+    pub(in crate::store) fn open(
+        &self,
+        pair: Result<Pair, String>,
+        settings: &Settings,
+    ) -> Effects {
+        let mut effects = effects![LayoutMessage::ShowDialog(None)];
+        let Pair { designs, choices } = match pair {
+            Ok(pair) => pair,
+            Err(problem) => {
+                effects.push(ErrorsMessage::Report(problem).into());
+                return effects;
+            }
+        };
+        let runs: [Seeded; 2] = designs.map(|design| (design.into(), settings.seed()));
+        effects.extend(match &self.purpose {
+            Purpose::Compare(offered) => {
+                let choices = [&choices[..], offered].concat();
+                // A lab's choice is only an offer, so the reader's design stays the page's.
+                let edited = SideId(u8::from(choices.is_empty()));
+                let setup = RaceSetup { choices, ..RaceSetup::of_pair(&runs, ["", ""], edited) };
+                start_comparison(&runs, setup)
+            }
+            Purpose::Experiment => {
+                let setup = RaceSetup::of_pair(&runs, ["", ""], SideId(1));
+                start_comparison(&runs, RaceSetup { home: Some(Home::OffStage), ..setup })
+            }
+            Purpose::ShowFix(fix) => start_fix(&runs, fix),
+        });
+        effects
+    }
+}
+
+/// Equal sides open their settings.
 fn start_comparison(runs: &[Seeded; 2], setup: RaceSetup) -> Effects {
-    let mut effects = if *runs[0].0 == *runs[1].0 && !setup.is_experiment() {
-        effects![LayoutMessage::Explore(Some(Section::Settings))]
-    } else {
-        effects![WorkspaceMessage::Leave]
-    };
+    let are_equal = *runs[0].0 == *runs[1].0 && !setup.is_experiment();
     let run = runs[usize::from(setup.edited == Some(SideId(1)))].clone();
-    let setup = Shared::new(setup);
-    effects.push(SettingsMessage::Race(setup, run, HistoryMode::Push, Intent::Trial).into());
+    let mut effects =
+        effects![SettingsMessage::Compare(Shared::new(setup), run, HistoryMode::Push)];
+    effects.extend(are_equal.then(|| LayoutMessage::Explore(Some(Section::Settings)).into()));
     effects
 }
 
 /// Shows both diagrams, because their labels show the change.
-fn start_fix(runs: &[Seeded; 2], fix: &FoundFix, is_editing: bool) -> Effects {
+fn start_fix(runs: &[Seeded; 2], fix: &FoundFix) -> Effects {
     let name = if fix.trigger.is_empty() { LOAD_SLIDER } else { &fix.trigger }.to_owned();
     let value = runs[0].0.control(&name).map(|control| control.label_of(&control.text).to_owned());
     let mut setup = RaceSetup {
         fix: Some((fix.statement.clone(), runs.clone())),
         trigger: Some(Trigger { name: name.clone(), value }),
-        returns_to_editor: is_editing,
         ..RaceSetup::of_pair(runs, ["Your design", &fix.name], SideId(0))
     };
     setup.sides[1].definition =
         SideDefinition { fix: Some(fix.for_design(&runs[0].0)), ..SideDefinition::default() };
     effects![
         PinsMessage::Slider(name, true),
-        WorkspaceMessage::Leave,
         InspectorMessage::Select(None),
         LayoutMessage::Explore(None),
-        ViewMessage::Figure(Some(DIAGRAM.to_owned())),
-        SettingsMessage::Race(
-            Shared::new(setup),
-            runs[0].clone(),
-            HistoryMode::Push,
-            Intent::Trial
-        )
+        SettingsMessage::Compare(Shared::new(setup), runs[0].clone(), HistoryMode::Push),
+        ViewMessage::Figure(Some(DIAGRAM.to_owned()))
     ]
 }

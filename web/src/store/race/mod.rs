@@ -18,10 +18,10 @@ use netsplit_session::session::curves::Curve;
 use super::Baseline;
 use super::comparison::Comparison;
 use super::lesson::Lesson;
-use super::message::{Effects, SettingsMessage, effects};
+use super::message::{EditsMessage, Effects, SettingsMessage, effects};
 use super::settings::Settings;
 use crate::ui::shared::Shared;
-use commands::Opening;
+pub(crate) use commands::Opening;
 pub use commands::{FoundFix, RaceCommand};
 pub(crate) use curves::SideCurves;
 pub use setup::SideId;
@@ -34,8 +34,8 @@ pub(crate) struct Variant {
     pub name: String,
     /// The run that the side should show, or the reason why its design is invalid.
     pub wanted: Result<Seeded, String>,
-    /// The number of shared changes that do not apply to the side.
-    pub skipped_count: usize,
+    /// The paths of the shared changes that do not apply to the side.
+    pub skipped: Vec<String>,
     /// The side's last run, which may have earlier settings.
     pub result: Option<Shared<VariantResult>>,
 }
@@ -109,8 +109,8 @@ pub enum RaceReport {
 
 pub(super) enum RaceMessage {
     Command(RaceCommand),
-    /// Executes the oldest command that waits.
-    Proceed,
+    /// The sides are being derived from these inputs.
+    Requested(LineupKey),
     /// This control is about to change, in the slider row (true) or elsewhere.
     Scope(String, bool),
     /// The settings hold another setup.
@@ -124,8 +124,8 @@ pub(super) enum RaceMessage {
 pub(crate) struct Race {
     /// The setup of the current settings.
     setup: Shared<RaceSetup>,
-    commands: Vec<RaceCommand>,
-    opening: Option<Shared<Opening>>,
+    /// The inputs from which the reader worker is deriving the sides.
+    requested: Option<LineupKey>,
     /// The inputs of `variants` and `differences`.
     lineup_key: Option<LineupKey>,
     variants: Shared<Vec<Variant>>,
@@ -147,27 +147,22 @@ impl Race {
         settings: &Settings,
         lesson: &Lesson,
         comparison: &Comparison,
-        is_editing: bool,
     ) -> Effects {
         let mut effects = Effects::new();
         match message {
-            RaceMessage::Command(command) => self.commands.push(command),
-            RaceMessage::Proceed => {
-                let command = self.commands.remove(0);
-                return self.execute(command, settings, comparison);
-            }
+            RaceMessage::Command(command) => return self.execute(command, settings, comparison),
+            RaceMessage::Requested(key) => self.requested = Some(key),
             RaceMessage::Scope(name, is_shared) => return self.scope(name, is_shared),
             RaceMessage::Sync if settings.race().is_active() => {
                 self.setup = settings.race().clone();
             }
-            RaceMessage::Sync => {
-                *self = Self { commands: std::mem::take(&mut self.commands), ..Self::default() };
-            }
+            RaceMessage::Sync => *self = Self::default(),
             RaceMessage::Outdate(moved) => self.curves.outdate(moved.as_deref()),
             RaceMessage::Report(RaceReport::Paired(pair)) => {
-                return self.receive_pair(pair, settings, is_editing);
+                return effects![EditsMessage::Paired(pair)];
             }
             RaceMessage::Report(RaceReport::LinedUp(key, lineup)) => {
+                self.requested.take_if(|requested| *requested == key);
                 if key.0 == self.setup {
                     self.lineup_key = Some(key);
                     effects = self.line_up(lineup);
@@ -212,7 +207,7 @@ impl Race {
                 id: side.id,
                 name: if side.name.is_empty() { derived } else { &side.name }.clone(),
                 wanted: entrant.design.map(|design| (design.into(), entrant.seed)),
-                skipped_count: entrant.skipped.len(),
+                skipped: entrant.skipped,
                 result: self.variant(side.id).and_then(|old| old.result.clone()),
             });
         }
@@ -254,12 +249,8 @@ impl Race {
         }
     }
 
-    pub(crate) fn opening(&self) -> Option<&Shared<Opening>> {
-        self.opening.as_ref()
-    }
-
-    pub(super) fn can_proceed(&self, settings: &Settings) -> bool {
-        !self.commands.is_empty() && self.is_lined_up(settings)
+    pub(super) fn requested_lineup(&self) -> Option<&LineupKey> {
+        self.requested.as_ref()
     }
 
     pub(crate) fn is_active(&self) -> bool {
@@ -282,7 +273,7 @@ impl Race {
 
     /// True if every side has its design for the current settings.
     pub(super) fn is_lined_up(&self, settings: &Settings) -> bool {
-        self.opening.is_none() && self.wanted_lineup(settings).is_none()
+        self.wanted_lineup(settings).is_none()
     }
 
     /// True until every side has a first result.

@@ -63,8 +63,6 @@ pub(crate) struct RaceSetup {
     /// The statement of a block's fix. It becomes `fix` once the sides are lined up.
     pub(super) pending_fix: Option<String>,
     pub(super) trigger: Option<Trigger>,
-    /// True if the search for the fix began in the workspace.
-    pub(super) returns_to_editor: bool,
 }
 
 pub(super) fn side_name(text: &str) -> String {
@@ -168,14 +166,6 @@ impl RaceSetup {
         self.shared.clear();
     }
 
-    /// Pairs a link's baseline with the design that its lesson step gives, so that the step does not change the baseline.
-    pub(crate) fn open_with(&mut self, design: &Design) {
-        let sides = self.sides.iter_mut().filter(|_| self.edited.is_some());
-        for fork in sides.filter_map(|side| side.definition.fork.as_mut()) {
-            fork.base = design.into();
-        }
-    }
-
     pub(crate) fn is_active(&self) -> bool {
         !self.sides.is_empty()
     }
@@ -198,22 +188,26 @@ impl RaceSetup {
         self.home_side().is_some_and(|home| self.edited == Some(home))
     }
 
-    /// True if the page's design is the side that faces the author's design.
-    pub(crate) fn shows_rival(&self) -> bool {
-        self.home_side().is_some() && !self.shows_home()
-    }
-
     pub(crate) fn is_experiment(&self) -> bool {
         self.home == Some(Home::OffStage)
     }
 
     /// The side of the fix, if the reader's own design faces one.
-    pub(super) fn fix_side(&self) -> Option<SideId> {
+    pub(crate) fn fix_side(&self) -> Option<SideId> {
         self.fix.as_ref().filter(|_| self.home_side() == Some(SideId(0))).map(|_| SideId(1))
     }
+}
 
-    /// True if the race can end with the design as it was before, whether or not that is saved.
-    pub(crate) fn sets_design_aside(&self) -> bool {
-        self.is_experiment() || self.fix_side().is_some() || self.shows_rival()
+impl Shared<RaceSetup> {
+    /// Pairs a link's baseline with the design that its lesson step gives, so that the step does not change the baseline.
+    pub(crate) fn opened_with(&self, design: &Design) -> Self {
+        let mut setup = self.clone();
+        if self.edited.is_some() {
+            for fork in setup.change().sides.iter_mut().filter_map(|it| it.definition.fork.as_mut())
+            {
+                fork.base = design.into();
+            }
+        }
+        setup
     }
 }

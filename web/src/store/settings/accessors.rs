@@ -9,21 +9,45 @@ use netsplit_session::session::{Design, LabStep};
 
 use super::Settings;
 use crate::store::SourceText;
-use crate::store::history::DesignOrigin;
 use crate::store::message::PlaybackMessage;
+use crate::store::mode::Mode;
 use crate::store::position::LessonPosition;
-use crate::store::race::RaceSetup;
+use crate::store::race::{RaceSetup, Seeded, is_same_run};
 use crate::store::runs::Runs;
-use crate::store::trial::Designs;
+use crate::store::version::{DesignOrigin, Version};
 use crate::ui::shared::Shared;
 
 impl Settings {
-    pub(in crate::store) fn design(&self) -> &Shared<Design> {
-        self.history.current().design()
+    pub(crate) fn mode(&self) -> &Mode {
+        &self.modes.current
     }
 
-    pub(crate) fn designs(&self) -> &Designs {
-        &self.history.current().designs
+    pub(in crate::store) fn version(&self) -> &Version {
+        &self.versions.current
+    }
+
+    /// The design and the seed on the stage.
+    pub(in crate::store) fn run(&self) -> &Seeded {
+        self.mode().trial().map_or(&self.version().run, |trial| &trial.overlay)
+    }
+
+    pub(in crate::store) fn design(&self) -> &Shared<Design> {
+        &self.run().0
+    }
+
+    /// The only design that is ever saved.
+    pub(crate) fn authored(&self) -> &Shared<Design> {
+        &self.version().run.0
+    }
+
+    /// True if the stage shows something other than the author's design.
+    pub(crate) fn is_testing(&self) -> bool {
+        **self.design() != **self.authored()
+    }
+
+    /// True for a lab that the reader has not made their own. It has nothing to lose, so it keeps what a trial has changed.
+    pub(in crate::store) fn is_scratch(&self) -> bool {
+        self.lab().is_some() && !self.is_saved()
     }
 
     /// True once the design is in "My designs".
@@ -34,7 +58,7 @@ impl Settings {
     /// The design from which the steps start. The steps of a lab describe that lab, whatever the reader has made of it.
     pub(in crate::store) fn story_base(&self) -> &Shared<Design> {
         let is_own_story = self.is_saved() && self.lab().is_none();
-        if is_own_story { self.designs().authored() } else { &self.lesson_position().base }
+        if is_own_story { self.authored() } else { &self.lesson_position().base }
     }
 
     /// The design from which a step starts. Reset takes back the drags at the question.
@@ -45,11 +69,31 @@ impl Settings {
     }
 
     pub(in crate::store) fn seed(&self) -> u32 {
-        self.history.current().seed
+        self.run().1
     }
 
     pub(in crate::store) fn race(&self) -> &Shared<RaceSetup> {
-        &self.history.current().race
+        self.mode().race().unwrap_or(&self.authors_race)
+    }
+
+    /// The runs that were on the stage in this step of this design, newest first, and whether that includes its first run.
+    fn earlier_runs(&self) -> (Vec<&Seeded>, bool) {
+        let trials = self.modes.earlier().filter(|mode| mode.trial().is_some());
+        let trials = trials.filter_map(|mode| Some((self.version(), mode, &mode.trial()?.overlay)));
+        let behind = self.mode().trial().map(|_| self.version());
+        let versions = behind.into_iter().chain(self.versions.earlier());
+        let mut runs = Vec::new();
+        for (version, mode, run) in trials.chain(versions.map(|it| (it, &Mode::Viewing, &it.run))) {
+            let step = mode.lesson().unwrap_or(&version.question).step;
+            if version.is_other_design(self.version())
+                || step != self.lesson_position().step
+                || mode.replaces_incidents() != self.mode().replaces_incidents()
+            {
+                return (runs, false);
+            }
+            runs.push(run);
+        }
+        (runs, true)
     }
 
     /// The texts of the design's earlier versions, newest first: those of this step, then `unseen`, and outside a lesson the original.
@@ -57,30 +101,24 @@ impl Settings {
         &self,
         unseen: Option<&Shared<Design>>,
     ) -> Vec<ScenarioText> {
-        let mut newer = self.history.current();
-        let mut original = self.step_index().is_none().then(|| self.defaults());
-        let mut versions = Vec::new();
-        for snapshot in self.history.earlier() {
-            if snapshot.is_other_design(newer)
-                || snapshot.lesson_position.step != newer.lesson_position.step
-            {
-                original = None;
-                break;
-            }
-            versions.push(snapshot.design());
-            newer = snapshot;
-        }
-        versions.into_iter().chain(unseen).chain(original).map(Shared::scenario).collect()
+        let (runs, is_complete) = self.earlier_runs();
+        let original = (is_complete && self.step_index().is_none()).then(|| self.defaults());
+        runs.into_iter()
+            .map(|run| &run.0)
+            .chain(unseen)
+            .chain(original)
+            .map(Shared::scenario)
+            .collect()
     }
 
     /// The seed before the last change, if that change was a new seed.
     pub(crate) fn replaced_seed(&self) -> Option<u32> {
-        let before = self.history.earlier().find(|old| !old.is_same_run(self.history.current()))?;
-        (**before.design() == **self.design()).then_some(before.seed)
+        let before = self.earlier_runs().0.into_iter().find(|old| !is_same_run(old, self.run()))?;
+        (*before.0 == **self.design()).then_some(before.1)
     }
 
     pub(crate) fn origin(&self) -> &DesignOrigin {
-        &self.history.current().origin
+        &self.version().origin
     }
 
     /// The lab that the design started from.
@@ -95,7 +133,13 @@ impl Settings {
 
     /// The design with which the current step was entered.
     pub(in crate::store) fn step_start(&self) -> &Shared<Design> {
-        self.history.step_start().design()
+        self.earlier_runs().0.last().map_or(self.design(), |run| &run.0)
+    }
+
+    /// The mode with which the innermost trial began.
+    pub(super) fn trial_start(&self) -> &Mode {
+        let steps = self.modes.earlier().take_while(|mode| mode.is_in_trial_of(self.mode()));
+        steps.last().unwrap_or(self.mode())
     }
 
     /// Length of the run in seconds, as the scenario says.
@@ -105,15 +149,15 @@ impl Settings {
 
     /// True during a gesture: a drag, or typing.
     pub(crate) fn is_dragging(&self) -> bool {
-        self.history.is_dragging()
+        self.gesture.is_some()
     }
 
     pub(crate) fn can_undo(&self) -> bool {
-        self.history.can_undo()
+        self.modes.can_undo() || self.mode().trial().is_none() && self.versions.can_undo()
     }
 
     pub(crate) fn can_redo(&self) -> bool {
-        self.history.can_redo()
+        self.modes.can_redo() || self.mode().trial().is_none() && self.versions.can_redo()
     }
 
     /// True if the design differs from [`Self::defaults`].
@@ -136,7 +180,7 @@ impl Settings {
     }
 
     pub(crate) fn lesson_position(&self) -> &LessonPosition {
-        &self.history.current().lesson_position
+        self.mode().lesson().unwrap_or(&self.version().question)
     }
 
     /// The reader's place in a lesson whose texts describe runs with `story_seed`. To close the race of a step is to leave that step.
@@ -154,7 +198,7 @@ impl Settings {
             is_shared_change: false,
             lab: self.lab().map(|_| &**self.original()),
             is_readers: self.is_saved(),
-            venue: Venue::Lesson,
+            venue: if self.mode().is_editing() { Venue::Editor } else { Venue::Lesson },
         }
     }
 
@@ -179,7 +223,7 @@ impl Settings {
 
     /// The last typed text that the worker has checked.
     pub(in crate::store) fn source(&self) -> Option<&SourceText> {
-        self.history.current().source.as_deref()
+        self.version().source.as_deref()
     }
 
     pub(in crate::store) fn valid_text(&self) -> Option<&str> {

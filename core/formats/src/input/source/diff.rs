@@ -174,9 +174,6 @@ fn update_list(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value
     let prior_splice_count = editor.splices.len();
     if editor.has_comment(node.range.start..editor.source.line_end(node.range.end)) {
         reorder(editor, node, old, new);
-        if editor.splices.len() == prior_splice_count && old.len() != new.len() {
-            drop_stale_comments(editor, node, (old, new), &origins);
-        }
     }
     if editor.splices.len() > prior_splice_count {
         return;
@@ -213,24 +210,6 @@ fn reorder(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value]) {
     if let Some(lines) = lines.collect::<Option<Vec<_>>>() {
         for (from, to) in moves {
             editor.move_item(&lines[from], &lines[to]);
-        }
-    }
-}
-
-/// Removes the trailing comment of each list item whose name is replaced, because the comment describes the old name.
-fn drop_stale_comments(
-    editor: &mut Editor<'_>,
-    node: &Node,
-    (old, new): (&[Value], &[Value]),
-    origins: &[Option<usize>],
-) {
-    let is_name = |item: &Value| item.as_str().is_some_and(|text| !text.contains(char::is_numeric));
-    for (origin, item) in origins.iter().zip(new) {
-        if let Some(index) = origin.filter(|index| is_name(&old[*index]) && old[*index] != *item)
-            && let Some(tail) = editor.rest_of_line(&node.entries[index])
-            && editor.has_comment(tail.clone())
-        {
-            editor.splice(tail, "");
         }
     }
 }

@@ -4,8 +4,10 @@
 //! all other bytes stay. Values always come from the scenario reader, which also checks the result.
 
 mod align;
+mod comments;
 mod diff;
 mod locate;
+mod moves;
 mod print;
 mod spelling;
 mod splice;
@@ -27,7 +29,7 @@ use syntax::Source;
 /// Edits the text of a scenario so that it parses to `after`.
 ///
 /// Only the values that differ are rewritten. Comments, key order, quoting, key aliases and the format are preserved, and new text follows the
-/// surrounding style. Removing an entry removes only the comments on its own lines. A YAML alias is kept as long as it has the right value.
+/// surrounding style. A comment on or directly above an entry moves with it, and is removed with it. A YAML alias is kept as long as it has the right value.
 ///
 /// ```
 /// use netsplit_formats::input::{scenario, update_source};
@@ -44,7 +46,13 @@ pub fn update_source(text: &str, after: &Document) -> Result<String, InputError>
     let source_value = parse_raw(text)?;
     let before = Document::from_value(source_value.clone()).map_err(|issues| issues.to_string())?;
     let target = spelling::restore_spellings(&source_value, before.value(), after.value());
-    rewrite(text, source_value, &target).ok_or_else(|| {
+    let with_comments = |edited: String| {
+        let has_target = |text: &String| parse_raw(text).is_ok_and(|it| approx_equal(&it, &target));
+        comments::follow_items(text, &edited, [&source_value, &target])
+            .filter(has_target)
+            .unwrap_or(edited)
+    };
+    rewrite(text, source_value.clone(), &target).map(with_comments).ok_or_else(|| {
         "cannot apply this change without reformatting the scenario; edit its text instead"
             .to_owned()
             .into()

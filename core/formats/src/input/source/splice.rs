@@ -82,6 +82,16 @@ impl<'a> Editor<'a> {
 
     /// Replaces the value of an entry, preserving its key, anchor and trailing comment.
     pub(super) fn replace_value(&mut self, parent: &Node, entry: &Entry, value: &Value) {
+        self.print_at(entry, value, &self.print_context(parent, entry, value));
+    }
+
+    /// Prints the value of an entry again, with each of its entries on a line of its own.
+    pub(super) fn expand_value(&mut self, parent: &Node, entry: &Entry, value: &Value) {
+        let place = self.print_context(parent, entry, value);
+        self.print_at(entry, value, &PrintContext { layout: Layout::Expanded, ..place });
+    }
+
+    fn print_at(&mut self, entry: &Entry, value: &Value, place: &PrintContext) {
         let source = self.source;
         let range = entry.value.range.clone();
         let head_end = entry.head.end;
@@ -90,11 +100,10 @@ impl<'a> Editor<'a> {
             return self.splice(tag.start..self.skip_spaces(tag.end), "");
         }
         let old_text = &source.text[range.clone()];
-        let place = self.print_context(parent, entry, value);
         let new_text = match value {
             Value::String(text) => print_block_scalar(old_text, text)
                 .unwrap_or_else(|| self.style.quote_like(old_text, text, place.in_flow)),
-            _ => self.style.print_value(entry.name(), value, &place),
+            _ => self.style.print_value(entry.name(), value, place),
         };
         let head_line_end = source.line_end(head_end);
         let is_block = new_text.starts_with('\n');

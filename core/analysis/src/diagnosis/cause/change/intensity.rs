@@ -4,7 +4,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::cause::{Delay, Harm, Mechanism, Vacancy};
 use netsplit_scenario::sentence;
-use netsplit_scenario::sentence::{HAS, IS, Sentence, verb};
+use netsplit_scenario::sentence::{HAS, IS, Quantity, Sentence, verb};
 
 use super::RunPair;
 use super::harms::failed_attempts;
@@ -79,9 +79,29 @@ pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Opti
                 pair.pick_by_direction("more often", "less often")
             ],
         ),
+        (M::Failed(Outcome::Error), _) if !growth.other_nodes.is_empty() => {
+            Some(spread_errors(pair, growth))
+        }
         (M::Failed(outcome), _) => changed_failures(pair, growth, outcome),
         _ => None,
     }
+}
+
+/// The clause for errors that have changed at several nodes, as under the global error rate.
+fn spread_errors(pair: RunPair<'_>, growth: &CauseGrowth) -> Sentence {
+    const MAX_NAMES: usize = 3;
+    let shape = &pair.bad.plan.shape;
+    let mut places = [&[growth.cause.place], &growth.other_nodes[..]].concat();
+    places.sort_by_key(|place| place.node(shape));
+    let names: Vec<_> =
+        places.iter().map(|it| sentence![Site::new(shape, *it, false).node()]).collect();
+    let nodes = if names.len() > MAX_NAMES {
+        sentence![Quantity::count(names.len() as u64, "node")]
+    } else {
+        Sentence::list(&names, "and")
+    };
+    let degree = pair.pick_by_direction(if growth.low_amount > 0.0 { "more" } else { "" }, "fewer");
+    sentence![nodes, verb("return", "returned"), degree, "errors"]
 }
 
 /// The clause for a change in the attempts that fail with an outcome.

@@ -17,7 +17,11 @@ const DOMINANT_SHARE: f64 = 0.95;
 #[derive(Clone, Default, Debug)]
 pub(super) struct CauseTotals(SortedMap<(Mechanism, String), SortedMap<Place, f64>>);
 
+/// A node is named beside the largest cause if it has this ratio of its growth.
+const PEER_SHARE: f64 = 0.25;
+
 /// A cause with its amounts in two runs. Its place belongs to the run with the higher amount.
+#[derive(Clone)]
 pub(super) struct CauseGrowth {
     pub(super) cause: Cause,
     /// The name of its node or route.
@@ -25,6 +29,8 @@ pub(super) struct CauseGrowth {
     pub(super) is_exact: bool,
     pub(super) low_amount: f64,
     pub(super) high_amount: f64,
+    /// The other nodes at which the mechanism has grown by a good part of that.
+    pub(super) other_nodes: Vec<Place>,
 }
 
 impl CauseGrowth {
@@ -191,10 +197,12 @@ impl CauseTotals {
                 is_exact: *largest >= DOMINANT_SHARE * high,
                 low_amount: low,
                 high_amount: high,
+                other_nodes: Vec::new(),
             })
         });
+        let growths: Vec<_> = growths.collect();
         let mut totals = SortedMap::new();
-        let ranked = growths.map(|growth| {
+        let ranked = growths.iter().map(|growth| {
             let mechanism = growth.cause.mechanism;
             let [of_origin, of_mechanism] = *totals.entry(mechanism).or_insert_with(|| {
                 [Self::origin_total, Self::mechanism_total]
@@ -202,9 +210,17 @@ impl CauseTotals {
             });
             ([of_origin, of_mechanism, growth.amount()], growth)
         });
-        ranked
-            .reduce(|best, next| if next.0 >= best.0 { next } else { best })
-            .map(|(_, growth)| growth)
+        let (_, largest) =
+            ranked.reduce(|best, next| if next.0 >= best.0 { next } else { best })?;
+        let others = growths.iter().filter(|other| {
+            other.cause.mechanism == largest.cause.mechanism
+                && other.place_name != largest.place_name
+                && other.amount() >= PEER_SHARE * largest.amount()
+        });
+        Some(CauseGrowth {
+            other_nodes: others.map(|it| it.cause.place).collect(),
+            ..largest.clone()
+        })
     }
 }
 

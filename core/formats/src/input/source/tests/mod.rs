@@ -58,8 +58,10 @@ fn inserts_and_removals_follow_the_surrounding_style() {
         ("\"v\":1}", "\"v\":1,\"a\":{\"b\":[1,2]}}"),
         ("\n\t\"v\": 1 // c\n}", "\n\t\"v\": 1, // c\n\t\"a\": 2\n}"),
         ("\n \"v\": 1, /* c\n */\n}", "\n \"v\": 1, /* c\n */\n \"a\": 2,\n}"),
-        ("\"v\": 1, \"a\": [\n  // c\n]}", "\"v\": 1, \"a\": [\n  // c\n  1\n]}"),
     ];
+    let lists =
+        ["[\n  // c\n]}", "[\n  // c\n  1\n]}", "[\n]}"].map(|it| format!("\"v\": 1, \"a\": {it}"));
+    assert_edits("{", &[(&lists[0], &lists[1]), (&lists[1], &lists[2])]);
     for (prefix, cases) in [("v: 1\n", &yaml_cases[..]), ("{", &json_cases)] {
         for (without_entry, with_entry) in cases {
             assert_edits(prefix, &[(without_entry, with_entry), (with_entry, without_entry)]);

@@ -169,7 +169,14 @@ fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
         let mut after = document(&text).value().clone();
         let edit = random_edit(&mut rng, &mut after, &pointer);
         let edited = checked_update(&text, &after);
-        let head = &text[..range.start];
+        let mut head = &text[..range.start];
+        // So do the comments above it, which go if it is removed, or is a list item that another replaces.
+        while let Some((rest, last)) =
+            head.trim_end_matches([' ', '-']).trim_end().rsplit_once('\n')
+            && last.trim_start().starts_with(['#', '/'])
+        {
+            head = rest;
+        }
         let tail = &text[range.end..];
         // A trailing comment belongs to the entry.
         let (rest_of_line, later_lines) = tail.split_once('\n').unwrap();
