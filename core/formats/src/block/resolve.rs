@@ -90,19 +90,16 @@ pub(super) fn resolve(
         height: keys.height,
         phone_height: keys.phone_height,
         max_height: keys.max_height,
-        hide: keys
-            .hide
-            .iter()
-            .filter(|word| {
-                EmbedPart::named(word)
-                    .is_some_and(|part| part.is_hidden_beside(keys.caption.as_deref()))
-            })
-            .cloned()
-            .collect(),
+        hide: hidden_parts(keys),
         variants,
         steps: steps.len(),
         cases,
     })
+}
+
+fn hidden_parts(keys: &Keys) -> Vec<String> {
+    let is_hidden = |part: EmbedPart| part.is_hidden_beside(keys.caption.as_deref());
+    keys.hide.iter().filter(|word| EmbedPart::named(word).is_some_and(is_hidden)).cloned().collect()
 }
 
 fn replace_steps(document: &mut Document, steps: &[Step], keys: &Keys) -> Result<(), Issues> {

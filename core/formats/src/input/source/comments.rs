@@ -120,7 +120,7 @@ fn comments(source: &Source<'_>) -> Vec<Comment> {
     comments
 }
 
-/// A comment describes the item that fills its line or begins last on it, or else the item directly below it, or else the item under which it is indented.
+/// A comment describes the item that fills its line or begins last on it, or else the item directly below it, or else the item that encloses it.
 fn owner<'a>(
     source: &Source<'_>,
     entries: &'a [Located<'a>],
@@ -131,11 +131,14 @@ fn owner<'a>(
     let next = entries.get(index).map(|it| (it, it.entry.head.start));
     if is_trailing {
         let on_line = entries[index..].iter().take_while(|it| it.entry.head.start < line.end);
-        let last = on_line.clone().last()?;
+        let last = on_line.clone().last();
         let is_whole = |it: &&Located<'_>| {
-            last.path.starts_with(&it.path) && it.entry.value.range.end <= line.end
+            last.is_none_or(|last| last.path.starts_with(&it.path))
+                && (line.start..=line.end).contains(&it.entry.value.range.end)
         };
-        return on_line.clone().find(is_whole).or(Some(last));
+        let is_closed_here = |it: &&Located<'_>| it.entry.value.kind == Kind::Flow && is_whole(it);
+        let closed = entries[..index].iter().find(is_closed_here);
+        return closed.or_else(|| on_line.clone().find(is_whole)).or(last);
     }
     let indent = source.indentation(line.start).len();
     let is_below = |(_, start): &(_, usize)| {
@@ -146,12 +149,20 @@ fn owner<'a>(
             && between.lines().skip(1).all(|line| !line.trim().is_empty())
     };
     let mut above = entries[..index].iter().rev();
-    let outer = || {
+    let mut outer = || {
         above.find(|it| {
             source.starts_line(it.entry.head.start) && source.column(it.entry.head.start) < indent
         })
     };
-    next.filter(is_below).map(|(it, _)| it).or_else(outer)
+    // A comment between brackets describes nothing outside them.
+    let is_around = |it: &&Located<'_>| {
+        it.entry.value.kind == Kind::Flow && it.entry.value.range.contains(&line.start)
+    };
+    let brackets = entries[..index].iter().rfind(is_around);
+    let next = next.filter(|(_, at)| brackets.is_none_or(|it| it.entry.value.range.contains(at)));
+    next.filter(is_below)
+        .map(|(it, _)| it)
+        .or_else(|| outer().filter(|it| brackets.is_none_or(|inner| inner.path == it.path)))
 }
 
 /// Spreads the outermost one-line collection around each missing comment's item over several lines.
@@ -160,7 +171,7 @@ fn make_room(editor: &mut Editor<'_>, entries: &[Located<'_>], missing: &[&Comme
     for Located { path, parent, entry } in entries {
         let range = &entry.value.range;
         let is_around = |it: &&Comment| {
-            it.owner.as_ref().is_some_and(|own| own.len() > path.len() && own.starts_with(path))
+            it.owner.as_ref().is_some_and(|item| item.len() > path.len() && item.starts_with(path))
         };
         if entry.value.kind == Kind::Flow
             && !source.is_expanded(&entry.value)

@@ -17,7 +17,7 @@ struct Item<'a> {
     is_in_list: bool,
 }
 
-impl<'a> Item<'a> {
+impl Item<'_> {
     fn children(&self) -> Vec<Self> {
         let child = |key: String, value| Self {
             path: [&self.path[..], &[key]].concat(),
