@@ -89,10 +89,11 @@ export const tests = {
 
   "an own design has no Reset, the design before an undo can be restored, and a reload keeps a comparison": async (world) => {
     const page = await world.open(tree(2, 1));
-    await button(page, "Compare").click();
-    await page.locator(".c-race").waitFor();
     await startEditing(page);
     await afterRun(page, () => slider(page, "rate").press("End"));
+    await button(page, "Compare").click();
+    await page.locator(".c-race").waitFor();
+    await afterRun(page, () => slider(page, "rate").press("ArrowLeft"));
     await page.waitForURL(/baseline=/);
     await saved(page);
     await page.reload();

@@ -78,7 +78,6 @@ const repairs = (query) => async (world) => {
   assert.ok(keepsPlaces(after), `${before}, then ${after}`);
 
   await button(page, BUTTON.undo).click();
-  await button(page, "Discard").click();
   await button(page, "Find a fix").waitFor();
   await settled(page);
   await page.locator(`.c-controls [data-control="${before[3]}"]`).waitFor();

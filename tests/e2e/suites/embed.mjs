@@ -282,7 +282,7 @@ export const tests = {
     const assertShaped = async (frame, format) => {
       await frame.locator(".because", { hasText: CAPTION }).waitFor();
       await frame.locator(".c-checks").waitFor();
-      await frame.locator(".c-head").waitFor({ state: "hidden" });
+      await frame.locator(".c-head :is(h1, h2)").waitFor({ state: "hidden" });
       assert.deepEqual(await frame.locator("[data-control]").evaluateAll((all) => all.map((it) => it.dataset.control)), ["attempts"], format);
       assert.equal(await frame.locator("[data-metric]:visible").count(), 1, format);
     };

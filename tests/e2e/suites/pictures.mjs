@@ -20,7 +20,7 @@ async function saved(page, name) {
 export const tests = {
   "what is drawn is saved as SVG and PNG": async (world) => {
     const page = await world.open(`?lab=${LAB}&figure=diagram`);
-    await page.locator("[data-metric=availability]").click();
+    await page.locator("[data-metric=p99]").click();
     const label = await page.locator(".large-chart h2").innerText();
     await share(page, "Picture");
     const svg = await saved(page, "SVG");
@@ -33,7 +33,7 @@ export const tests = {
     await dialog(page).getByLabel("Picture", { exact: true }).selectOption({ label });
     const chart = await saved(page, "SVG");
     assert.notEqual(chart.name, svg.name);
-    for (const words of [label, "success"]) assert.ok(chart.bytes.includes(`>${words}</text>`), words);
+    for (const words of [label, "p99"]) assert.ok(chart.bytes.includes(`>${words}</text>`), words);
   },
 
   "a space-time diagram is offered once": async (world) => {

@@ -56,7 +56,7 @@ fn is_question_apt(state: &StateHandle) -> bool {
 
 /// How the host asks for the story's steps: an element as a quiz, and a downloaded file as on the page.
 pub(crate) fn wanted_steps() -> Option<Venue> {
-    let steps = host::property("steps").filter(|steps| steps.is_truthy())?;
+    let steps = host::property("steps").filter(wasm_bindgen::JsValue::is_truthy)?;
     Some(if steps == "lesson" { Venue::Lesson } else { Venue::Quiz })
 }
 

@@ -99,7 +99,7 @@ pub(crate) fn LargeChart(props: &LargeChartProps) -> Html {
             </div>
             <div class="legend">
                 { legend(chart, props.cursor, &hidden_lines) }
-                if let Some((name, _)) = dashed { <span class="entry" data-line={name.to_string()}><i class="swatch dashed" />{ name }</span> }
+                if let Some((name, _)) = dashed { <span class="entry" data-line={name.clone()}><i class="swatch dashed" />{ name }</span> }
                 <span class="actions">{ toggle("Log scale", &is_log_scale) }{ toggle("Table", &shows_table) }{ chart_links(props, chart) }</span>
             </div>
         </figure>

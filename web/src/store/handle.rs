@@ -16,11 +16,14 @@ pub(crate) enum Follows {
     Frames,
 }
 
+type Subscriber = Weak<(Follows, UseForceUpdateHandle)>;
+type SendRequest = dyn Fn(Request, &Dispatch);
+
 struct Store {
     state: RefCell<Rc<State>>,
-    subscribers: RefCell<Vec<Weak<(Follows, UseForceUpdateHandle)>>>,
+    subscribers: RefCell<Vec<Subscriber>>,
     render_count: Cell<u32>,
-    send: Box<dyn Fn(Request, &Dispatch)>,
+    send: Box<SendRequest>,
 }
 
 /// Sends actions to the reducer.

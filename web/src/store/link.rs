@@ -146,11 +146,11 @@ fn view_for(state: &State, is_embed: bool) -> View {
     if state.race.is_of_step() && !is_embed {
         view = View { baseline: None, earlier: None, names: [None, None], ..view };
     }
-    // The page shows every raised slider of a part, so a long link need not list it again.
+    // The page appends every raised slider of a part, so a long link need not end in them.
     if !is_embed && view.controls.is_some() && view.address().len() > LONG_QUERY {
         let raised = raised_part_sliders(state.design());
         let names = view.controls.get_or_insert_default();
-        names.retain(|name| raised.iter().all(|slider| slider.name != *name));
+        while names.pop_if(|name| raised.iter().any(|slider| slider.name == *name)).is_some() {}
     }
     let has_panel = !is_embed && !state.view.is_embed;
     // An embed shows a chart or a proof without a panel, and never the settings of the selected part.

@@ -69,7 +69,7 @@ impl Mode {
     }
 
     pub(super) fn is_in_trial_of(&self, other: &Self) -> bool {
-        self.trial().zip(other.trial()).is_some_and(|(own, other)| own.behind == other.behind)
+        self.trial().zip(other.trial()).is_some_and(|(this, other)| this.behind == other.behind)
     }
 
     /// The step of the story. A comparison keeps it, but an experiment and a cell's incident have no story.

@@ -105,13 +105,8 @@ impl State {
                 return panel.update(message, &context);
             }
             Message::Playback(message) => {
-                let mut context = PlaybackContext {
-                    view,
-                    design: settings.design(),
-                    runs,
-                    layout,
-                    is_editing: settings.mode().is_editing(),
-                };
+                let (design, is_editing) = (settings.design(), settings.mode().is_editing());
+                let mut context = PlaybackContext { view, design, runs, layout, is_editing };
                 return playback.update(message, &mut context);
             }
             Message::Runs(message) => return runs.update(message),

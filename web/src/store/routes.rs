@@ -56,8 +56,7 @@ pub(super) fn for_action(state: &State, action: Action) -> Effects {
         Action::Seed(seed) => enqueue(PendingChange::Seed(seed)),
         Action::Reset => keeping_example(state, true, enqueue_revert(PendingChange::Reset)),
         Action::ResetStep => enqueue(PendingChange::Command(Command::Restart)),
-        Action::Undo => keeping_example(state, true, enqueue(PendingChange::Undo)),
-        Action::Redo => keeping_example(state, true, enqueue(PendingChange::Redo)),
+        Action::Undo | Action::Redo => step_history(state, &action),
         Action::Received(response) => for_response(state, *response),
         Action::Ran(result) => for_run(state, result),
         Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
@@ -92,6 +91,12 @@ pub(super) fn for_action(state: &State, action: Action) -> Effects {
         Action::LeftOut(notes) => enqueue(PendingChange::LeftOut(notes)),
         Action::Theme(theme) => effects![LayoutMessage::Theme(theme)],
     }
+}
+
+fn step_history(state: &State, action: &Action) -> Effects {
+    let change =
+        if matches!(action, Action::Undo) { PendingChange::Undo } else { PendingChange::Redo };
+    keeping_example(state, true, enqueue(change))
 }
 
 pub(super) fn for_command(state: &State, command: Command) -> Effects {

@@ -1,5 +1,6 @@
 //! What "My designs" stores of the page's state.
 
+use netsplit_scenario::scenario::UNTITLED;
 use serde_json::{Value, json};
 
 use super::State;
@@ -33,7 +34,9 @@ impl<'a> SavedContent<'a> {
 
     /// Tells apart the designs of this tab: the number of the opened scenario, and that of the paste which has replaced its text.
     pub(crate) fn identity(self) -> [u32; 2] {
-        [self.settings.origin().serial_number, self.settings.version().paste]
+        let origin = self.settings.origin();
+        let paste = self.settings.version().paste;
+        [origin.serial_number, paste.saturating_sub(origin.was_replaced_unsaved.get().into())]
     }
 
     /// The design as a `Content` of `web/workspace/versions.js`.
@@ -41,7 +44,8 @@ impl<'a> SavedContent<'a> {
         let draft = self.text().and_then(|(text, is_draft)| is_draft.then_some(text));
         let design = self.settings.authored();
         let name = self.settings.origin().name.borrow();
-        let has_name = design.outline.title.is_empty() && self.settings.version().paste == 0;
+        let is_untitled = ["", UNTITLED].contains(&design.outline.title.as_str());
+        let has_name = is_untitled && !name.is_empty() && self.settings.version().paste == 0;
         let title = if has_name { &name } else { &design.outline.title };
         json!({ "title": title, "scenario": design.json(), "text": self.settings.valid_text(), "draft": draft })
     }

@@ -102,6 +102,7 @@ impl Settings {
             version: None.into(),
             name: String::new().into(),
             paste_count: 0.into(),
+            was_replaced_unsaved: false.into(),
             serial_number: number,
         });
         let (design, seed) = linked_run(link).clone();
@@ -136,7 +137,7 @@ impl Settings {
         let before = self.clone();
         let mut effects = Effects::new();
         let cause = self.apply(message, &mut effects);
-        effects.extend(cause.map_or_default(|cause| self.consequences(&before, cause)));
+        effects.extend(cause.map_or_default(|cause| self.consequences(&before, &cause)));
         effects
     }
 
@@ -363,12 +364,13 @@ impl Settings {
     /// Records the editor's text, given the result of its validation.
     fn write(&mut self, text: String, validation: Result<Shared<Design>, Issues>) {
         self.switch_to(self.mode().base());
-        self.origin().is_user_design.set(true);
+        let was_saved = self.origin().is_user_design.replace(true);
         let mut version = self.version().clone();
         let mut source = SourceText::valid(text);
         match validation {
             Ok(design) => {
                 if version.is_replaced_by(&design) {
+                    version.origin.was_replaced_unsaved.update(|it| it || !was_saved);
                     version.origin.paste_count.update(|count| count + 1);
                     version.paste = version.origin.paste_count.get();
                 }

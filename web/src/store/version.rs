@@ -14,7 +14,7 @@ use crate::ui::shared::Shared;
 pub(crate) struct DesignOrigin {
     pub(crate) lab: Option<String>,
     pub(crate) original: Shared<Design>,
-    /// True if the design is saved. All versions share this flag and the next three fields, so undo changes none of them.
+    /// True if the design is saved. All versions share this flag and the next four fields, so undo changes none of them.
     pub(crate) is_user_design: Cell<bool>,
     /// The id of the saved version that was opened.
     pub(crate) version: RefCell<Option<String>>,
@@ -22,6 +22,8 @@ pub(crate) struct DesignOrigin {
     pub(super) name: RefCell<String>,
     /// The number of other designs that have been pasted over the text.
     pub(super) paste_count: Cell<u32>,
+    /// True if the first paste has replaced a design that was never saved, and so has taken its place.
+    pub(super) was_replaced_unsaved: Cell<bool>,
     /// A unique number for each scenario that this page opens.
     pub(crate) serial_number: u32,
 }

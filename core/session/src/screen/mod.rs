@@ -401,6 +401,9 @@ fn belongs_to_loop(statement: &Statement, topic: Option<&StatementTopic>, view: 
     }
 }
 
+/// The numbers that fit in the smallest embed. Its status line names any further failed SLO.
+const EMBED_NUMBERS: usize = 2;
+
 /// The numbers that the link or the reader has chosen, or else those of the answer, the page or the finding; then those that are `stated`, and those of failed SLOs.
 fn numbers(
     view: &View,
@@ -445,7 +448,11 @@ fn numbers(
     ids.extend(stated);
     // An embed's author may leave a number out, and a quiz may ask for it.
     if lesson.venue == Venue::Lesson && !(view.is_embed && view.tiles.is_some()) {
-        ids.extend(summaries.iter().flat_map(|summary| failed_slo_metrics(summary)));
+        let failed = summaries.iter().flat_map(|summary| failed_slo_metrics(summary));
+        ids = distinct(ids);
+        let room = if view.is_embed { ids.len().max(EMBED_NUMBERS) } else { usize::MAX };
+        ids = distinct(ids.into_iter().chain(failed));
+        ids.truncate(room);
     }
     if view.tiles.is_none() { results.in_usual_places(distinct(ids)) } else { distinct(ids) }
 }

@@ -36,6 +36,7 @@ const WEAK_POINTS_ENGINE: u32 = 10;
 
 /// A scenario's JSON text with the derived data that the UI displays. The UI thread stores it, so a Web Worker crash loses no edits.
 #[derive(Clone, Debug, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "they are unrelated facts")]
 pub struct Design {
     text: Arc<str>,
     is_lab: bool,

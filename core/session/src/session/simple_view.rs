@@ -22,7 +22,7 @@ pub const SUBJECTS: [(&str, &str); 4] = [
 ];
 
 /// The default title of a scenario, and that of the workspace's blank design.
-const PLACEHOLDER_TITLES: [&str; 2] = ["Untitled", "New design"];
+const PLACEHOLDER_TITLES: [&str; 2] = [netsplit_scenario::scenario::UNTITLED, "New design"];
 
 /// The design's title, or the labels of its nodes if the author has given it none.
 pub fn heading(design: &Design) -> String {

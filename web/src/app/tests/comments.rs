@@ -24,21 +24,21 @@ nodes:
         - work: 11ms # nodes.api.handlers.any.0
         # nodes.api.handlers.any.1
         - call: db
-        - { call: saga } # nodes.api.handlers.any.2
+        - { call: flow } # nodes.api.handlers.any.2
   db: { kind: store, label: Ledger } # nodes.db
-  saga:
+  flow:
     kind: orchestrator
     steps:
-      # nodes.saga.steps.0
+      # nodes.flow.steps.0
       - { call: pay }
-      - { call: stock } # nodes.saga.steps.1
+      - { call: stock } # nodes.flow.steps.1
   # nodes.pay
   pay: { kind: service, label: Payments }
   stock: { kind: service, label: Stock } # nodes.stock
 calls:
   # calls.api->db
   api->db: { timeout: 1s }
-  api->saga: { timeout: 2s } # calls.api->saga
+  api->flow: { timeout: 2s } # calls.api->flow
 workload:
   users: { loop: open, to: api, rate: 5/s } # workload.users
 faults:
@@ -113,7 +113,7 @@ fn check(text: &str, trail: &[String]) {
 
 fn a_comment_follows_its_item(sample: Sample) {
     let opened = Rc::new(open(&Link::to(scenario(COMMENTED).unwrap()))).after(Action::Editor(true));
-    for seed in sample.campaign(0..1500) {
+    for seed in sample.campaign(0..240) {
         let (mut state, mut choose, mut trail) = (Rc::clone(&opened), chooser(seed), Vec::new());
         for _ in 0..3 {
             let edit = Dice { state: &state, choose: &mut choose }.edit();

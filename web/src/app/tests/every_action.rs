@@ -50,7 +50,7 @@ macro_rules! actions {
 
 actions! {
     user {
-        Action::Set { .. } => Setting, 12, |it| it.slider();
+        Action::Set { .. } => Setting, 12, |it| Some(it.slider());
         Action::Change(_) => Setting, 1, |it| Some(Action::Change(vec![("global.errors".to_owned(), it.value("%"))]));
         Action::TryPoint(_) => None, 2, |it| it.is_own().then(|| Action::TryPoint(vec![("global.loss".to_owned(), it.value("%"))]));
         Action::KeepTrial => Edit, 8, |it| it.has_banner().then_some(Action::KeepTrial);
@@ -239,13 +239,13 @@ impl Dice<'_> {
         Some(Action::EnterSlider(active))
     }
 
-    fn slider(&mut self) -> Option<Action> {
+    fn slider(&mut self) -> Action {
         let (name, unit) = match (self.choose)(3) {
             0 => (format!("latency@{}", self.part()), "ms"),
             1 => ("global.latency".to_owned(), "ms"),
             _ => ("global.load".to_owned(), ""),
         };
-        Some(set_control(&name, &self.value(unit), self.flag()))
+        set_control(&name, &self.value(unit), self.flag())
     }
 
     fn step(&mut self) -> Option<Step> {

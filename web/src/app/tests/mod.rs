@@ -416,7 +416,7 @@ fn diagram_edits_can_be_undone() {
     assert!(after_refusal.workspace.notes()[0].contains("expected a node kind (client"));
     let after_undo = after_refusal.after(Action::Undo);
     assert_eq!(after_undo.design().text(), before.design().text());
-    assert!(after_undo.workspace.notes().is_empty());
+    assert_eq!(after_undo.workspace.notes().len(), 0);
     assert!(!after_undo.after(Action::Editor(false)).is_editing());
 }
 

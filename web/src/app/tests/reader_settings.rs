@@ -141,17 +141,26 @@ fn a_double_click_makes_the_change_of_a_step_once() {
     }
 }
 
+/// The lab whose slider N bounds its slider R.
+fn lab_with_bounded_slider() -> &'static str {
+    let mut labs = netsplit_labs::presets::all().iter();
+    labs.find(|lab| lab.document().get("controls").unwrap().to_string().contains("ask_first"))
+        .unwrap()
+        .id
+}
+
 #[test]
 fn a_failed_slo_of_a_lab_has_a_tile() {
-    for address in ["?lab=quorum&intro=0", "?lab=quorum&step=1", "?lab=quorum&step=2"] {
-        let state = super::statements::drag(visit(address), "r", "5");
+    for place in ["intro=0", "step=1", "step=2"] {
+        let address = format!("?lab={}&{place}", lab_with_bounded_slider());
+        let state = super::statements::drag(visit(&address), "r", "5");
         assert!(state.screen.numbers.contains(&"availability".to_owned()), "{address}");
     }
 }
 
 #[test]
 fn a_curve_is_dropped_once_other_settings_have_followed_its_slider() {
-    let overlapping = lab("quorum").after(set_control("r", "4", false));
+    let overlapping = lab(lab_with_bounded_slider()).after(set_control("r", "4", false));
     let point = ("5".to_owned(), netsplit_session::session::curves::Point::default());
     let (run, (text, point)) = (overlapping.runs.newest_id(), point);
     let response = Response::Point { run, control: "n".to_owned(), text, point };

@@ -185,10 +185,14 @@ fn no_edit_is_lost_and_the_link_opens(sample: Sample) {
             applied_count +=
                 usize::from(keeps_edits && state.race.is_active() && !next.race.is_active());
             assert!(!keeps_edits || edits_of(&next) == edits_of(&state), "{trail:#?}");
+            // Redo never reopens a trial.
+            let ends_trial = state.race.is_active() && !next.race.is_active();
             assert!(
                 !is_undo
+                    || ends_trial
                     || Rc::clone(&next).after(Action::Redo).design().text()
-                        == state.design().text()
+                        == state.design().text(),
+                "{trail:#?}"
             );
             state = next;
         }

@@ -135,7 +135,7 @@ fn the_stored_text_changes_only_by_edits(sample: Sample) {
     untried.retain(|name| {
         name.is_some_and(|it| !["Introduce", "Reset", "Choose"].iter().any(|lab| it.contains(lab)))
     });
-    assert!(!sample.is_whole || untried.is_empty(), "{untried:?}");
+    assert!(!sample.is_whole_campaign() || untried.is_empty(), "{untried:?}");
 }
 
 /// True for previewed settings, and for a comparison of two runs, which may differ in a test slider.

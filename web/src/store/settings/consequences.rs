@@ -28,14 +28,14 @@ pub(super) enum Cause {
 }
 
 impl Settings {
-    pub(super) fn consequences(&self, before: &Self, cause: Cause) -> Effects {
-        if cause == Cause::Adjustment {
+    pub(super) fn consequences(&self, before: &Self, cause: &Cause) -> Effects {
+        if *cause == Cause::Adjustment {
             return effects![RaceMessage::Sync];
         }
         let is_changed = !is_same_run(self.run(), before.run());
         let mut effects = self.mode_effects(before);
         if is_changed {
-            let moved = if let Cause::Change(control) = &cause { control.clone() } else { None };
+            let moved = if let Cause::Change(control) = cause { control.clone() } else { None };
             effects.extend(run_effects(before, moved, self.design().has_followers));
         }
         let [position, earlier] = [self, before].map(Self::lesson_position);
@@ -54,11 +54,11 @@ impl Settings {
         if matches!(cause, Cause::Reversal | Cause::Undo) && is_own && is_changed {
             // This cancels the earlier run that the undoing of a fault asks for.
             effects.push(ComparisonMessage::SettingsChanged { gesture_start: None }.into());
-        } else if cause == Cause::Fix {
+        } else if *cause == Cause::Fix {
             let (design, seed) = before.version().run.clone();
             effects.push(ComparisonMessage::Fetch(PendingReference { design, seed }).into());
             return effects;
-        } else if !(cause == Cause::NewScreen
+        } else if !(*cause == Cause::NewScreen
             || self.has_left_trial(before) && (is_own || before.race().is_readers())
             || self.version().is_other_design(before.version())
             || self.race().is_of_step()
