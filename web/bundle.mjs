@@ -15,7 +15,7 @@ function licence(folder) {
 }
 
 /**
- * Writes the bundles, and the licences of the packages in them.
+ * Writes the bundles, and the licences of the packages in them and of the Rust libraries.
  * @param {string} site
  */
 export async function bundle(site) {
@@ -24,7 +24,7 @@ export async function bundle(site) {
   const { metafile } = await build({ entryPoints, outdir: site, entryNames: "[name]", bundle: true, minify: true, format: "esm", metafile: true, banner });
   const packages = new Set(Object.keys(metafile.inputs).flatMap((file) => file.match(/.*node_modules\/(?:@[^/]+\/)?[^/]+/) ?? []));
   const licences = [...packages].map((folder) => `${folder.split("node_modules/").at(-1)}\n\n${licence(folder)}`);
-  writeFileSync(path.join(site, "licences.txt"), licences.join("\n\n"));
+  writeFileSync(path.join(site, "licences.txt"), [...licences, readFileSync("LICENSE-THIRD-PARTY", "utf8")].join("\n\n"));
 }
 
 /** The page's style sheets, joined and minified. */

@@ -83,5 +83,6 @@ export function writeRuntime(site) {
     writeFileSync(path.join(folder, "embed-frame.js"), frame);
     writeFileSync(path.join(folder, "embed-frame.css"), style);
   }
+  cpSync("LICENSE-THIRD-PARTY", path.join(runtime, "licences.txt"));
   cpSync("web/element/download.js", path.join(site, "download.js"));
 }

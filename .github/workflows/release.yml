@@ -63,7 +63,7 @@ jobs:
           target/dist/netsplit run start > run.txt || [ $? = 1 ]
           grep "Digest ${digest:?}" run.txt
       # An archive keeps the executable permission, which artifacts lose.
-      - run: tar -czf netsplit-${{ matrix.target }}.tar.gz LICENSE-APACHE LICENSE-MIT -C target/dist netsplit${{ matrix.suffix }}
+      - run: tar -czf netsplit-${{ matrix.target }}.tar.gz LICENSE-* -C target/dist netsplit${{ matrix.suffix }}
       - uses: actions/upload-artifact@v7
         with:
           name: cli-${{ matrix.target }}

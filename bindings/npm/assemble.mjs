@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 const here = fileURLToPath(new URL(".", import.meta.url));
 const root = path.join(here, "..", "..");
 const site = path.join(here, "site");
-const LICENCES = ["LICENSE-APACHE", "LICENSE-MIT"];
+const LICENCES = ["LICENSE-APACHE", "LICENSE-MIT", "LICENSE-THIRD-PARTY"];
 
 /** @param {string} name */
 const read = (name) => readFileSync(path.join(site, name), "utf8");

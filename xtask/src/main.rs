@@ -5,6 +5,7 @@ mod bench;
 mod build;
 mod fidelity;
 mod fuzz;
+mod licences;
 mod lint;
 mod mutants;
 mod package;
@@ -86,6 +87,8 @@ enum Task {
     },
     /// Looks for dependencies with known vulnerabilities, or with a licence or source that is not accepted.
     Audit,
+    /// Regenerates the licence notices of the Rust libraries from the lock file.
+    Licences,
     /// Packages the libraries and the CLI, installs the CLI from the packages and from a git URL, and runs a lab with each. Then does the same for the Python wheel.
     Package,
     /// Runs the benchmarks: all of them, or the named parts.
@@ -123,6 +126,7 @@ fn run_task(task: Task) -> TaskResult {
             mutants::run_mutation_tests(&wanted, shard.as_deref())
         }
         Task::Audit => audit::audit(),
+        Task::Licences => licences::generate(),
         Task::Package => package::test_packaging(),
         Task::Bench(options) => bench::bench(&options),
         Task::Fidelity(options) => fidelity::run_fidelity_tests(&options),

@@ -1,29 +1,23 @@
-//! Installs `wasm-opt`: the native program from conda-forge, or else its JavaScript build, which is four times as slow on two cores.
+//! Installs `wasm-opt` from npm.
 
-use super::{conda, npm};
+use super::npm;
 use crate::run::with_progress;
 use crate::{TaskResult, paths};
 use std::path::PathBuf;
 
-/// The newest version that both sources have, so that the site does not depend on the source.
-const VERSION: &str = "121";
+const VERSION: &str = "134";
 
 /// Installs the optimiser in the cache, if it is missing.
 pub(super) fn install() -> TaskResult {
-    if program_folders()?.iter().any(|folder| folder.join("wasm-opt").exists()) {
+    if program_folder()?.join("wasm-opt").exists() {
         return Ok(());
     }
     let folder = paths::tool_folder("binaryen", VERSION)?;
     with_progress("Installing wasm-opt", || {
-        if conda::install("binaryen", VERSION, &folder) {
-            return Ok(());
-        }
         npm::install_package(&format!("binaryen@{VERSION}"), folder.clone())
     })
 }
 
-/// The folders in which either source puts the program.
-pub(super) fn program_folders() -> TaskResult<[PathBuf; 2]> {
-    let folder = paths::tool_folder("binaryen", VERSION)?;
-    Ok([folder.join("bin"), folder.join("node_modules").join(".bin")])
+pub(super) fn program_folder() -> TaskResult<PathBuf> {
+    Ok(paths::tool_folder("binaryen", VERSION)?.join("node_modules").join(".bin"))
 }

@@ -1,8 +1,5 @@
-//! Installs pinned versions of Cargo tools into the cache. A prebuilt binary is preferred; otherwise the tool is
-//! compiled.
+//! Compiles pinned versions of Cargo tools into the cache.
 
-use super::conda;
-use super::prebuilt::Release;
 use crate::run::{command, run, with_progress};
 use crate::{TaskResult, paths};
 use std::env::consts::EXE_SUFFIX;
@@ -18,43 +15,23 @@ pub(crate) struct CargoTool {
     install_options: &'static [&'static str],
     /// The approximate compile time in minutes.
     compile_minutes: u32,
-    prebuilt: Option<Release>,
-    /// True if conda-forge has a package of this name and version.
-    is_on_conda_forge: bool,
 }
 
 /// The bundler.
 pub(crate) const TRUNK: CargoTool = CargoTool {
     name: "trunk",
     package: "trunk",
-    version: "0.21.14",
+    version: "0.22.1",
     program: "trunk",
-    // Disabling the default features (self-update and TLS) halves the number of dependencies.
-    install_options: &["--locked", "--no-default-features"],
+    // It needs no self-update, and no optimisation, because it mostly waits for other programs.
+    install_options: &[
+        "--locked",
+        "--no-default-features",
+        "--features=rustls",
+        "--config=profile.release.package.'*'.opt-level=0",
+        "--config=profile.release.package.trunk.opt-level=0",
+    ],
     compile_minutes: 5,
-    prebuilt: Some(Release {
-        url_prefix: "https://github.com/trunk-rs/trunk/releases/download/v0.21.14/trunk-",
-        strip_components: 0,
-        archives: &[
-            (
-                "x86_64-unknown-linux-gnu",
-                "f2b4680cd239693a646a2795e4633c625328d7b2a044fbe749fa3a2fe9e7036b",
-            ),
-            (
-                "aarch64-unknown-linux-gnu",
-                "b1d8e60e454f7fc182d9a4d95d1506ffbae947d8ba90f8f6f02da93b60f980f9",
-            ),
-            (
-                "aarch64-apple-darwin",
-                "764e299dd50d89442a4e96a236349f57961984b701e74d3dbdb39cd1c9f5101e",
-            ),
-            (
-                "x86_64-apple-darwin",
-                "f1ba0e3bbe24e0ae219c6d22c33e24e2825c1608dd27c2556e323495110f1a95",
-            ),
-        ],
-    }),
-    is_on_conda_forge: true,
 };
 
 /// Generates the JavaScript bindings and runs browser tests. Its version must exactly match the `wasm-bindgen` crate.
@@ -74,8 +51,6 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
         "--config=profile.release.package.wasm-bindgen-cli.opt-level=0",
     ],
     compile_minutes: 3,
-    prebuilt: None,
-    is_on_conda_forge: false,
 };
 
 /// The `wasm-bindgen` command without its test runner.
@@ -119,8 +94,6 @@ pub(crate) const CARGO_MUTANTS: CargoTool = CargoTool {
     program: "cargo-mutants",
     install_options: &["--locked"],
     compile_minutes: 3,
-    prebuilt: None,
-    is_on_conda_forge: false,
 };
 
 /// Looks for dependencies with known vulnerabilities, or with a licence or source that is not accepted.
@@ -131,8 +104,16 @@ pub(crate) const CARGO_DENY: CargoTool = CargoTool {
     program: "cargo-deny",
     install_options: &["--locked"],
     compile_minutes: 8,
-    prebuilt: None,
-    is_on_conda_forge: false,
+};
+
+/// Collects the licence notices of the dependencies.
+pub(crate) const CARGO_ABOUT: CargoTool = CargoTool {
+    name: "cargo-about",
+    package: "cargo-about",
+    version: "0.9.3",
+    program: "cargo-about",
+    install_options: &["--locked", "--features=cli"],
+    compile_minutes: 6,
 };
 
 impl CargoTool {
@@ -154,22 +135,7 @@ impl CargoTool {
 
     /// Installs the tool if it is missing.
     pub(crate) fn install(&self) -> TaskResult {
-        if self.is_installed()? || self.install_prebuilt()? {
-            return Ok(());
-        }
-        self.compile()
-    }
-
-    /// Installs a prebuilt binary. Returns false if none is available.
-    fn install_prebuilt(&self) -> TaskResult<bool> {
-        let package = self.package;
-        let version = self.version;
-        let Some(release) = &self.prebuilt else { return Ok(false) };
-        with_progress(&format!("Downloading {package} {version}"), || {
-            Ok(release.install(&self.bin_folder()?, self.program)
-                || self.is_on_conda_forge
-                    && conda::install(package, version, &paths::tool_folder(self.name, version)?))
-        })
+        if self.is_installed()? { Ok(()) } else { self.compile() }
     }
 
     fn compile(&self) -> TaskResult {
@@ -211,15 +177,5 @@ mod tests {
         let trunk_config = include_str!("../../../Trunk.toml");
         assert!(trunk_config.contains(&format!("wasm_bindgen = \"{}\"", WASM_BINDGEN.version)));
         assert!(trunk_config.contains(&format!("trunk-version = \"^{}\"", TRUNK.version)));
-    }
-
-    #[test]
-    fn prebuilt_binaries_have_the_pinned_version() {
-        for tool in [TRUNK, WASM_BINDGEN, CARGO_MUTANTS, CARGO_DENY] {
-            let Some(release) = tool.prebuilt else {
-                continue;
-            };
-            assert!(release.url_prefix.contains(tool.version), "{}", tool.name);
-        }
     }
 }

@@ -7,7 +7,6 @@ mod cargo_tools;
 mod conda;
 mod generators;
 mod npm;
-mod prebuilt;
 mod prerequisites;
 mod root;
 mod venv;
@@ -140,12 +139,17 @@ pub(crate) fn for_audit() -> TaskResult<PathBuf> {
     cargo_tools::CARGO_DENY.ensure_installed()
 }
 
+/// Installs cargo-about and returns its path.
+pub(crate) fn for_licences() -> TaskResult<PathBuf> {
+    cargo_tools::CARGO_ABOUT.ensure_installed()
+}
+
 /// Folders of the pinned tools, to be put first on the search path.
 pub(crate) fn tool_folders() -> TaskResult<Vec<PathBuf>> {
     let tools = [&cargo_tools::TRUNK, &cargo_tools::WASM_BINDGEN, &cargo_tools::BINDGEN_ONLY];
     let mut folders: Vec<PathBuf> =
         tools.into_iter().map(cargo_tools::CargoTool::bin_folder).collect::<TaskResult<_>>()?;
-    folders.extend(binaryen::program_folders()?);
+    folders.push(binaryen::program_folder()?);
     Ok(folders)
 }
 

@@ -3,6 +3,7 @@
 use super::{apt, is_on_path};
 use crate::run::{command, run, stdout_of};
 use crate::{TaskResult, paths};
+use sha2::{Digest, Sha256};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -19,8 +20,8 @@ pub(crate) fn for_python() -> TaskResult<PathBuf> {
 pub(super) fn install(name: &str, requirements: &str) -> TaskResult<PathBuf> {
     let contents = fs::read(paths::root().join(requirements))
         .map_err(|cause| format!("cannot read {requirements}: {cause}"))?;
-    let hash = super::prebuilt::sha256(&contents);
-    let folder = paths::tool_folder(name, &hash[..12])?;
+    let hash: Vec<_> = Sha256::digest(&contents).iter().map(|byte| format!("{byte:02x}")).collect();
+    let folder = paths::tool_folder(name, &hash[..6].concat())?;
     let python = interpreter_path(&folder);
     let stamp = folder.join("installed.txt");
     if stamp.exists() && python.exists() {
