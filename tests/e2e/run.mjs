@@ -28,8 +28,11 @@ const EXPLORING = [
   "parameters", "pictures", "playground", "prefetch", "reader", "seeds", "steps", "system", "views", "watchdog", "why", "workspace",
 ];
 
+/** The tier `smoke` has all of these suites, which guard stored work, and the first short test of each other suite. */
+const STORAGE = /^(autosave|keep):/;
+
 const { NETSPLIT_TIER: tier = "all" } = process.env;
-const inTier = (name) => ({ all: true, journeys: JOURNEYS.test(name), rest: !JOURNEYS.test(name), serve: name.startsWith("serve:") })[tier];
+const inTier = (name, isSmoke) => ({ all: true, journeys: JOURNEYS.test(name), smoke: isSmoke && !JOURNEYS.test(name), rest: !JOURNEYS.test(name), serve: name.startsWith("serve:") })[tier];
 
 const only = process.argv[2]?.toLowerCase() ?? "";
 
@@ -38,11 +41,13 @@ async function collect() {
   const all = [];
   for (const file of readdirSync(folder).sort()) {
     const { tests } = await import(new URL(file, folder));
-    for (const [name, test] of Object.entries(tests)) {
-      all.push({ name: `${file.replace(".mjs", "")}: ${name}`, test });
+    const first = Object.values(tests).find((test) => !test.minutes);
+    for (const [title, test] of Object.entries(tests)) {
+      const name = `${file.replace(".mjs", "")}: ${title}`;
+      all.push({ name, test, isSmoke: test === first || STORAGE.test(name) });
     }
   }
-  return all.filter(({ name }) => (only ? name.toLowerCase().includes(only) : inTier(name)));
+  return all.filter(({ name, isSmoke }) => (only ? name.toLowerCase().includes(only) : inTier(name, isSmoke)));
 }
 
 async function within(limit, work) {

@@ -46,6 +46,8 @@ enum Stage {
     Python,
     /// Open, drag, share and embed in a browser, on the site that `serve` builds.
     Journeys,
+    /// The part of `e2e` that `.ci/run` has time for: the tests of saved designs, and the first test of each other suite.
+    Smoke,
     /// The other end-to-end tests, on that site.
     E2e,
     /// The page's `wasm-bindgen-test` tests.
@@ -92,7 +94,8 @@ const FULL_TEST_ENV: [(&str, &str); 3] =
 pub(crate) fn test(options: &Options) -> TaskResult {
     let run = TestRun { options, serve_build: OnceLock::new(), release_build: OnceLock::new() };
     let stages = options.stages();
-    let needs_site = stages.contains(&Stage::Journeys) || stages.contains(&Stage::E2e);
+    let needs_site =
+        [Stage::Journeys, Stage::Smoke, Stage::E2e].iter().any(|it| stages.contains(it));
     // Set-up may prompt for `sudo`, so it runs before the long builds.
     if needs_site {
         setup::for_page()?;
@@ -123,11 +126,11 @@ impl Options {
         match (self.stages.is_empty(), self.full) {
             (false, _) => self.stages.clone(),
             (true, false) => vec![Stage::Native, Stage::Python, Stage::Journeys],
-            // Skip `slow`, because `native` includes its tests.
+            // Skip `slow` and `smoke`, because other stages include their tests.
             (true, true) => Stage::value_variants()
                 .iter()
                 .copied()
-                .filter(|stage| *stage != Stage::Slow)
+                .filter(|stage| !matches!(stage, Stage::Slow | Stage::Smoke))
                 .filter(|stage| *stage != Stage::Webkit || cfg!(target_os = "linux"))
                 .collect(),
         }
@@ -167,6 +170,7 @@ impl TestRun<'_> {
             Stage::Slow => native::run_non_default_tests(self.options.full),
             Stage::Python => python::test(),
             Stage::Journeys => self.test_end_to_end(OptimisationScope::Engine, "journeys", browser),
+            Stage::Smoke => self.test_end_to_end(OptimisationScope::Engine, "smoke", browser),
             // In a full run, `release` covers every end-to-end test except the test of `serve`.
             Stage::E2e if self.options.stages.is_empty() => {
                 self.test_end_to_end(OptimisationScope::Engine, "serve", browser)
@@ -238,7 +242,7 @@ impl TestRun<'_> {
             node.env("NETSPLIT_RELEASE", "1");
         }
         let name_filter = self.options.only.as_ref();
-        if name_filter.map_or(matches!(tier, "rest" | "all"), |name| {
+        if name_filter.map_or(matches!(tier, "smoke" | "rest" | "all"), |name| {
             ["posts", "weak"].iter().any(|suite| name.starts_with(suite))
         }) {
             node.env("NETSPLIT_PROGRAMS", self.posts_search_path()?);

@@ -18,6 +18,27 @@ const FREEZE_TESTS: &str = "compatibility::freeze::";
 const LONG_TESTS: &str = "long_references";
 const SHARED_DATA_TESTS: &str = "shared_data_";
 
+/// The slow tests that take longest. `.ci/run` has no time for them, so they need `--full`.
+const LONGEST_TESTS: [&str; 17] = [
+    "a_fault_or_node_that_changes_no_metric_is_never_blamed::whole",
+    "a_frame_of_another_topology_is_tolerated",
+    "a_planted_weakness_ranks_first_and_the_first_change_removes_it",
+    "an_answer_does_not_depend_on_the_number_of_threads::whole",
+    "every_control_changes_a_metric_or_a_verdict",
+    "every_diagram_is_well_formed_markup",
+    "every_fix_proposed_for_a_lab_applies",
+    "every_lab_has_a_card_and_every_path_its_steps",
+    "every_lab_page_has_its_story_and_figure",
+    "every_step_has_its_own_question_checks_and_chart",
+    "every_step_shows_a_witness_of_its_cause_and_rests_at_its_moment",
+    "every_store_mode_keeps_its_guarantees::whole",
+    "invariants_hold_while_one_replica_replaces_another",
+    "nor_does_one_of_any_other_backend",
+    "quorums::short_references",
+    "the_stored_text_changes_only_by_edits::whole",
+    "they_show_it_after_each_sequence_of_a_campaign",
+];
+
 /// The environment variable that limits random campaigns to a third of their cases. See `tests/sample.rs`.
 const SHORT_CAMPAIGNS: &str = "NETSPLIT_SHORT_CAMPAIGNS";
 
@@ -60,6 +81,7 @@ pub(super) fn run_non_default_tests(full: bool) -> TaskResult {
     } else {
         slow_tests.env(SHORT_CAMPAIGNS, "1");
         slow_tests.args(["--skip", LONG_TESTS]);
+        slow_tests.args(LONGEST_TESTS.iter().flat_map(|name| ["--skip", name]));
     }
     let data = paths::shared_data();
     if !data.is_dir() {
