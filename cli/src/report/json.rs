@@ -16,9 +16,6 @@ use serde_json::{Value, json};
 
 use super::Report;
 
-/// Metrics that always appear in `summary`. They are `null` if the scenario has no leader.
-const LEADER_METRICS: [&str; 3] = ["first_leader", "leaderless", "terms"];
-
 /// Structure of a run as JSON.
 #[derive(Serialize)]
 pub(crate) struct RunJson<'a> {
@@ -59,13 +56,9 @@ impl<'a> SloJson<'a> {
 /// Converts a run's report to its JSON structure.
 pub(crate) fn run_json(report: &Report) -> RunJson<'_> {
     let summary = &report.summary;
-    let mut metrics = BTreeMap::from(LEADER_METRICS.map(|id| (id, None)));
-    for metric in &summary.metrics {
-        metrics.insert(metric.id.as_str(), metric.value);
-    }
     let slo_json = |result| SloJson::new(report, result);
     RunJson {
-        summary: metrics,
+        summary: summary.metrics.iter().map(|metric| (metric.id.as_str(), metric.value)).collect(),
         at_least: summary
             .metrics
             .iter()

@@ -232,7 +232,7 @@ fn lint_tries_the_usual_forms_of_a_remedy_before_it_advises_against_it() {
 }
 
 #[test]
-fn a_consumer_gets_a_second_replica_and_its_broker_a_retry() {
+fn a_consumer_gets_a_second_replica_and_its_queue_no_retry() {
     let nodes = [
         service("app", "", "{ publish: jobs, to: queue }"),
         "queue: { kind: broker, topics: { jobs: { to: [worker], delivery: queue, partitions: 8 } } }".to_owned(),
@@ -241,7 +241,7 @@ fn a_consumer_gets_a_second_replica_and_its_broker_a_retry() {
     let rest = fault("crash", "worker").replace("availability >= 99%", "event_p99 <= 500ms");
     let set = answer(&design(&nodes.join(", "), &rest))["fix"]["set"].to_string();
     assert!(
-        set.contains("nodes.worker.replicas=2") && set.contains("calls.queue->worker.retry"),
+        set.contains("nodes.worker.replicas=2") && !set.contains("calls.queue->worker"),
         "{set}"
     );
 }

@@ -62,7 +62,11 @@ fn as_document(name: &str, bytes: &[u8], is_alone: bool) -> Option<DocumentText>
         Err(_) => (source::is_too_long(bytes), !is_markdown(name)),
     };
     let document = DocumentText { name: source::display_name(name).to_owned(), text, is_block };
-    let is_scenario = is_certain || is_likely && is_alone && !document.has_blocks();
+    let is_scenario = if is_alone {
+        is_certain || is_likely && !document.has_blocks()
+    } else {
+        is_certain && !is_markdown(name)
+    };
     (!is_scenario).then_some(document)
 }
 

@@ -108,11 +108,11 @@ fn a_peer_route_counts_messages_instead_of_attempts() {
 }
 
 #[test]
-fn leader_metrics_are_null_only_without_a_leader() {
+fn leader_metrics_appear_only_with_a_leader() {
     let without_leader = run_and_parse_json("netsplit run service.json --json");
     let with_leader = run_and_parse_json("netsplit run raft-partition --json");
     for id in ["first_leader", "leaderless", "terms"] {
-        assert_eq!(without_leader[0]["summary"].get(id), Some(&Value::Null), "{id}");
+        assert_eq!(without_leader[0]["summary"].get(id), None, "{id}");
         assert!(with_leader[0]["summary"][id].is_number(), "{id}");
     }
 }

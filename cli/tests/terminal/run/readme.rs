@@ -9,11 +9,14 @@ use std::path::{Path, PathBuf};
 use crate::doc_pages::{FORMAT_REFERENCE, Page, is_scenario, pages};
 use crate::harness::{netsplit, netsplit_command};
 
-/// The only page whose post and CI workflow also run. Its sample output is checked, as is the README's.
+/// The only page whose post and CI workflow also run.
 const TUTORIAL: &str = "docs/tutorial.md";
 
-/// Options that speed up slow commands, as (command, option, value). Each is appended unless the example already sets it.
-const SPEEDUP_OPTIONS: [(&str, &str, &str); 9] = [
+/// Options that speed up slow commands, as (command, option, value).
+type Speedups = [(&'static str, &'static str, &'static str)];
+
+/// Each is appended, unless the example sets it or shows its output.
+const SPEEDUP_OPTIONS: &Speedups = &[
     ("claims", "--seeds", "1"),
     ("compare", "--seeds", "2"),
     ("inevitable", "--lucks", "2"),
@@ -48,7 +51,7 @@ fn create_page_folder(page: &Page) -> PathBuf {
 /// Runs `netsplit` with the arguments in `line`, which may end in `> file`. Returns the exit code and the output.
 ///
 /// Panics if standard output is empty, as it is when the input is rejected.
-fn run(folder: &Path, line: &str) -> (i32, String) {
+fn run(folder: &Path, line: &str, speedups: &Speedups) -> (i32, String) {
     assert_eq!(super::pasting::fault(line), None, "{line}");
     let words = shlex::split(line).expect("the quotes match");
     let words: Vec<_> = words.iter().map(String::as_str).collect();
@@ -57,7 +60,7 @@ fn run(folder: &Path, line: &str) -> (i32, String) {
         arguments => (arguments, None),
     };
     let mut process = netsplit_command(arguments);
-    for (name, option, value) in SPEEDUP_OPTIONS {
+    for (name, option, value) in speedups.iter().copied() {
         if name == arguments[0] && !arguments.contains(&option) {
             process.args([option, value]);
         }
@@ -77,7 +80,7 @@ fn run(folder: &Path, line: &str) -> (i32, String) {
 }
 
 /// Runs a line of a shell block, checks its exit code and returns its output.
-fn run_line(folder: &Path, line: &str, expected_code: i32) -> String {
+fn run_line(folder: &Path, line: &str, expected_code: i32, speedups: &Speedups) -> String {
     // Skip `cargo` commands: they build the site, install this binary or run these tests.
     let program = line.split_whitespace().find(|word| !word.contains('='));
     if matches!(program, None | Some("cargo")) {
@@ -86,7 +89,7 @@ fn run_line(folder: &Path, line: &str, expected_code: i32) -> String {
     let Some(arguments) = line.strip_prefix("netsplit ") else {
         panic!("no test runs `{line}`");
     };
-    let (code, output) = run(folder, arguments);
+    let (code, output) = run(folder, arguments, speedups);
     assert_eq!(code, expected_code, "{}: {line}\n{output}", folder.display());
     output
 }
@@ -96,41 +99,73 @@ fn collapse_spaces(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
+fn assert_excerpt(page: &str, excerpt: &str, output: &str) {
+    let output = collapse_spaces(output);
+    for line in excerpt.lines() {
+        assert!(output.contains(&collapse_spaces(line)), "{page}: {line}\n{output}");
+    }
+}
+
+/// True if a `text` block shows what a command before it prints.
+fn is_output(page: &Page, index: usize) -> bool {
+    let is_command =
+        |(language, text): &(String, String)| language == "sh" && text.contains("netsplit ");
+    let has_own_command = page.blocks[index].1.starts_with("$ ");
+    page.path == TUTORIAL
+        || !has_own_command && index.checked_sub(1).is_some_and(|it| is_command(&page.blocks[it]))
+}
+
+#[test]
+fn the_outputs_of_commands_without_a_shell_block_are_current() {
+    let block = |path: &str, part: &str| {
+        let page = pages().into_iter().find(|page| page.path == path).expect(path);
+        page.blocks.into_iter().find(|block| block.1.contains(part)).expect(part).1
+    };
+    let session = block("docs/import-export.md", "| netsplit latency -");
+    let input = session.split('\'').nth(1).expect("it echoes its input");
+    let file = crate::harness::write_temp_file("documented-latency.txt", input.as_bytes());
+    let (_, printed) = session.split_once('\n').expect("the output follows");
+    assert_excerpt("latency", printed, &netsplit(&["latency", &file]).stdout);
+
+    let traces = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/examples/chain.otlp.jsonl.gz");
+    let printed = block("docs/trace-accuracy.md", "Latency of storefront");
+    assert_excerpt("model", &printed, &netsplit(&["model", traces]).stderr);
+}
+
 /// Runs the blocks of a page in order, and returns the number of commands that printed a result.
 fn run_page(page: &Page) -> usize {
     let folder = create_page_folder(page);
     let path = page.path.as_str();
     let mut outputs: Vec<String> = Vec::new();
-    for ((language, text), introduction) in page.blocks.iter().zip(&page.introductions) {
+    for (index, (language, text)) in page.blocks.iter().enumerate() {
+        let introduction = &page.introductions[index];
+        let is_shown = page.blocks.get(index + 1).is_some_and(|next| next.0 == "text");
+        let speedups = if is_shown { &[] } else { SPEEDUP_OPTIONS };
         match language.as_str() {
             // `warnings.rs` runs the full-size design of this page.
             "yaml" if path == "docs/limits.md" => {}
             _ if is_scenario(language, text) => {
                 fs::write(folder.join("system.yaml"), text).expect("the folder is writable");
                 // The pages also show designs that miss their SLOs.
-                let (code, output) = run(&folder, "run system.yaml");
+                let (code, output) = run(&folder, "run system.yaml", &[]);
                 assert!(code <= 1, "{path}: {text}\n{output}");
             }
             "sh" => {
                 let mut lines = text.trim().lines();
                 let last_line = lines.next_back().expect("a block has a command");
                 let last_code = i32::from(introduction.contains("exits with 1"));
-                outputs.extend(lines.map(|line| run_line(&folder, line.trim(), 0)));
-                outputs.push(run_line(&folder, last_line.trim(), last_code));
+                outputs.extend(lines.map(|line| run_line(&folder, line.trim(), 0, speedups)));
+                outputs.push(run_line(&folder, last_line.trim(), last_code, speedups));
             }
             "yaml" if path == TUTORIAL => {
                 let steps = text.lines().filter_map(|line| line.split_once("- run: "));
-                outputs.extend(steps.map(|(_, step)| run_line(&folder, step, 0)));
+                outputs.extend(steps.map(|(_, step)| run_line(&folder, step, 0, speedups)));
             }
             "markdown" if path == TUTORIAL => {
                 fs::write(folder.join("post.md"), text).expect("the folder is writable");
             }
-            "text" if [TUTORIAL, "README.md"].contains(&path) => {
-                let output =
-                    collapse_spaces(outputs.last().expect("a command precedes its output"));
-                for line in text.lines() {
-                    assert!(output.contains(&collapse_spaces(line)), "{path}: {line}\n{output}");
-                }
+            "text" if is_output(page, index) => {
+                assert_excerpt(path, text, outputs.last().expect("a command precedes its output"));
             }
             _ => {}
         }
@@ -176,11 +211,14 @@ fn the_claims_of_every_live_block_hold() {
     let seeds = std::env::var_os("NETSPLIT_FULL").map_or("1", |_| "5");
     let mut live_pages = pages();
     live_pages.retain(|page| page.blocks.iter().any(|(kind, _)| kind == "netsplit"));
-    for page in &live_pages {
-        let file = format!("{}/../{}", env!("CARGO_MANIFEST_DIR"), page.path);
-        let output = netsplit(&["claims", &file, "--seeds", seeds]);
-        assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
-    }
+    // This is the manual's `netsplit claims README.md docs/*.md`.
+    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+    let files = fs::read_dir(format!("{root}/docs")).expect("a folder").flatten();
+    let files = files.map(|file| file.path()).filter(|it| it.extension() == Some("md".as_ref()));
+    let mut claims = netsplit_command(&["claims", "--seeds", seeds, "README.md"]);
+    let output = claims.args(files).current_dir(root).output().expect("the binary starts");
+    let [stdout, stderr] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
+    assert!(output.status.success(), "{stdout}{stderr}");
     for page in pages() {
         let needs_block =
             page.is_listed_under(&FORMAT_REFERENCE) || page.is_listed_under(&["Outages, replayed"]);
