@@ -1,5 +1,6 @@
 //! Tests that every setting either takes effect or produces a notice, and that common spellings are accepted.
 
+mod directions;
 mod search;
 
 use netsplit_base::result_names::result_id;
