@@ -1088,9 +1088,9 @@ export type ScenarioFields<Short> = {
       /** Connect timeout: how long a connection attempt waits for a response. Range: 1ms to 3600s. Default: `"20s"`. */
       timeout?: string | Shorthand<Short, 0>;
     } | null;
-    /** Size of one request in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. It has no effect without a `bandwidth` in `network`. Default: `"1KB"`. */
+    /** Size of one request in bytes, which determines its transfer time under limited bandwidth, and on a multiplexed connection that loses packets. Range: 0B to 1GB. It has no effect without a `bandwidth` in `network`, or packet loss. Default: `"1KB"`. */
     request_size?: string | Shorthand<Short, 0>;
-    /** Size of one response in bytes, which determines its transfer time on a link with limited bandwidth. Range: 0B to 1GB. It has no effect without a `bandwidth` in `network`. Default: `"1KB"`. */
+    /** Size of one response in bytes, which determines its transfer time under limited bandwidth, and on a multiplexed connection that loses packets. Range: 0B to 1GB. It has no effect without a `bandwidth` in `network`, or packet loss. Default: `"1KB"`. */
     response_size?: string | Shorthand<Short, 0>;
     /** The retry policy. */
     retry?: {
@@ -2497,7 +2497,7 @@ export type ScenarioFields<Short> = {
   } | {
     /** Maximum number of entries per cache instance. A full cache evicts its least recently used (LRU) entry. Range: 1 to 1000000. It has no effect beside `hit_ratio`, which decides every lookup. Default: `10000`. */
     capacity?: number;
-    /** Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for the result. It has no effect beside `hit_ratio`, which decides every lookup. Default: `false`. */
+    /** Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for the result. The timeout of a cache-aside lookup does not end that wait. It has no effect beside `hit_ratio`, which decides every lookup. Default: `false`. */
     coalesce?: boolean;
     /** Threads per instance: the maximum number of requests that one instance processes concurrently. Range: 1 to 100000. Default: `64`. */
     concurrency?: number | null;
@@ -2698,7 +2698,7 @@ export type ScenarioFields<Short> = {
         /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
         static_membership?: boolean;
       } | null;
-      /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. */
+      /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. It has no effect with at-most-once delivery. */
       deliveries?: number | null;
       /** Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue. Default: `"log"`. */
       delivery?: "log" | "queue";
@@ -2715,20 +2715,24 @@ export type ScenarioFields<Short> = {
         /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
         static_membership?: boolean;
       } | null;
-      /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. */
+      /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. It has no effect with at-most-once delivery. */
       max_deliveries?: number | null;
-      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber, and by default follows the threads of the subscriber's instances instead. Range: 1 to 10000. Default: `8`. */
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber, and is unlimited by default. Range: 1 to 10000. Default: `8`. */
       parallel?: number | null;
-      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber, and by default follows the threads of the subscriber's instances instead. Range: 1 to 10000. Default: `8`. */
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber, and is unlimited by default. Range: 1 to 10000. Default: `8`. */
       partitions?: number | null;
-      /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
+      /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. It has no effect with at-most-once delivery. It has no effect beside `visibility_timeout`, which replaces it. Default: `"1s"`. */
       pause?: string | Shorthand<Short, 0>;
-      /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. Default: `"1s"`. */
+      /** Prefetch count: the jobs of a queue that one instance of a subscriber may hold. By default, it holds one for each thread. Range: 1 to 1000000. It has no effect without `delivery: queue`. */
+      prefetch?: number | null;
+      /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. It has no effect with at-most-once delivery. It has no effect beside `visibility_timeout`, which replaces it. Default: `"1s"`. */
       redelivery_delay?: string | Shorthand<Short, 0>;
       /** Retention period: the age at which the broker deletes an event, even if it was never consumed. Unlimited if omitted. Range: 1ms to 31536000s. */
       retention?: string | Shorthand<Short, 0> | null;
       /** The services that subscribe to the topic. Each subscriber receives every event, independently of the other subscribers. */
       to: string[];
+      /** Visibility timeout: the time after its delivery at which an unacknowledged job returns to its queue, even if a consumer still works on it. Without it, a job returns only when its delivery has failed, after the redelivery delay. Range: 1ms to 43200s. It has no effect without `delivery: queue`. It has no effect with at-most-once delivery. */
+      visibility_timeout?: string | Shorthand<Short, 0> | null;
     }>;
     /** Time that the broker takes to process one published event. Default: `"100us"`. */
     work?: string | Shorthand<Short, 0>;
@@ -5116,8 +5120,10 @@ export type CanonicalScenario = {
       } | null;
       parallel?: number | null;
       pause?: string;
+      prefetch?: number | null;
       retention?: string | null;
       to: string[];
+      visibility_timeout?: string | null;
     }>;
     work?: string;
     zone?: string;

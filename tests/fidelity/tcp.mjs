@@ -37,7 +37,7 @@ function scenario({ connections, streams, rate, loss, seconds, workMs }) {
     cool_down: "3s",
     network: { latency: "0.3ms" },
     nodes: { users: { kind: "client" }, api: { kind: "service", concurrency: 1000, handlers: { any: [{ work: `${workMs}ms` }] } } },
-    calls: { "users->api": { connections: { size: connections, initial: connections, streams } } },
+    calls: { "users->api": { request_size: "100B", response_size: "100B", connections: { size: connections, initial: connections, streams } } },
     workload: { users: { loop: "open", to: "api", rate: `${rate}/s` } },
     global: { loss: `${loss}%` },
   };

@@ -234,3 +234,39 @@ fn a_shown_number_agrees_with_its_outcome() {
     assert_eq!(summary.outcome(), No);
     assert_eq!(summary.metric("p50").and_then(value_text).as_deref(), Some("250.3 ms"));
 }
+
+#[test]
+fn a_busy_queue_is_judged_by_its_seeds() {
+    // The p99 of this M/M/1 queue is ln(100) / (1 / 9 ms - 100/s) = 414 ms.
+    let nodes = "app: { kind: service, threads: 1, handlers: { any: [{ work: exp(9ms) }] } }";
+    let text = |slo: &str| design(nodes, "rate: 100/s", slo).replace("10s", "30s");
+    let missed = text("slos: [p99 <= 300ms]");
+    let lucky = (1..30).filter(|seed| run_alone(&missed, *seed).summary.outcome() == Yes);
+    let outcomes: Vec<_> = lucky.take(3).map(|seed| settled(&missed, seed).outcome()).collect();
+    assert!(outcomes.len() == 3 && !outcomes.contains(&Yes), "{outcomes:?}");
+    assert_eq!(first(&text("slos: [p99 <= 2s]")), (Yes, None));
+}
+
+#[test]
+fn a_busy_worker_is_judged_by_its_seeds() {
+    // The same queue, behind a broker.
+    let nodes = service("{ publish: jobs, to: bus }")
+        + ", bus: { kind: broker, topics: { jobs: { to: [worker], delivery: queue } } }, \
+        worker: { kind: service, threads: 1, handlers: { any: [{ work: exp(9ms) }] } }";
+    let rest = "network: { latency: 0s }\nslos: [event_p99 <= 300ms]";
+    let text = design(&nodes, "rate: 100/s", rest).replace("10s", "30s");
+    assert_ne!(settled(&text, lucky_seed(&text)).outcome(), Yes);
+}
+
+#[test]
+fn a_model_limit_decides_only_an_slo_that_it_could_break() {
+    // Slow start needs three more round trips of 80 ms than the model takes.
+    let call =
+        "calls: { users->app: { response_size: 200KB, connections: { size: 100, reuse: false } } }";
+    let text = |slo: &str| {
+        let rest = format!("{call}\nnetwork: {{ latency: 40ms }}\nslos: [{slo}]");
+        design(&service("{ wait: 1ms }"), "rate: 50/s", &rest)
+    };
+    assert_eq!(first(&text("p99 <= 250ms")), (Undecided, Some(CaveatCode::ModelLimit)));
+    assert_eq!(first(&text("p99 <= 1s")), (Yes, None));
+}

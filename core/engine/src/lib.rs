@@ -61,4 +61,4 @@ pub mod vocabulary;
 pub mod write_values;
 
 /// The engine version. It increases whenever a change may make the same scenario and seed produce a different recording.
-pub const ENGINE: &str = "10";
+pub const ENGINE: &str = "11";

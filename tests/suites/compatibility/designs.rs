@@ -14,7 +14,10 @@ use super::release;
 const FIRST_RELEASE: &str = "f86a586";
 
 /// The labs whose lesson a corrected result has broken: the id, the last engine of the earlier design, and the correction. Each needs a revision.
-const RETUNED: &[(&str, u32, &str)] = &[];
+const RETUNED: &[(&str, u32, &str)] = &[
+    ("out-of-order-events", 10, "a consumer holds only as many jobs as it has threads"),
+    ("saga-choreography", 10, "a queue keeps the events of a consumer that is down"),
+];
 
 /// The keys of a scenario that only describe or present it.
 const PRESENTATION: [&str; 12] = [

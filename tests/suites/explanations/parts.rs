@@ -39,6 +39,7 @@ fn attributed_causes_add_up_to_their_metric() {
         ("outbox", "way", "an event, then a row"),
         ("event-sourcing", "trusts", "trust the last snapshot"),
         ("shopping-cart", "data", "counter"),
+        ("exactly-once", "nodes.events.topics.order.max_deliveries", "1"),
     ]
     .map(|(lab, control, value)| {
         let mut document = presets::find(lab).unwrap().document();

@@ -4,7 +4,10 @@
 //! |---|---|
 //! | a guarantee | fails if it fails on any seed |
 //! | a ratio of requests, on a small sample | is judged on the requests of all seeds together |
+//! | a number near its bound, or in a run with busy queues | is judged on its mean over the seeds, because slow requests come in bursts |
 //! | a number, where an election picks a leader | is inconclusive if the seeds disagree |
+
+mod bursts;
 
 use std::sync::Arc;
 
@@ -26,13 +29,18 @@ use netsplit_scenario::runner::{self, Run, measured_objective, objective_of};
 use serde::{Deserialize, Serialize};
 
 use crate::judge::seeds::MAX_SEEDS;
+use bursts::Bursts;
 
 /// The events of all further seeds. A larger run still gets one. Every machine thus gives the same answer.
 const EVENT_BUDGET: u64 = 3_000_000;
 
 /// The most further seeds for a run with this many events.
 pub(crate) fn further_seeds(events: u64) -> u32 {
-    (EVENT_BUDGET / events.max(1)).clamp(1, MAX_SEEDS as u64 - 1) as u32
+    further_seeds_of(MAX_SEEDS, events)
+}
+
+fn further_seeds_of(seeds: usize, events: u64) -> u32 {
+    (EVENT_BUDGET / events.max(1)).clamp(1, seeds as u64 - 1) as u32
 }
 
 /// Why an SLO needs further seeds.
@@ -40,14 +48,16 @@ pub(crate) fn further_seeds(events: u64) -> u32 {
 enum Reason {
     Guarantee,
     Election,
-    /// The requests of the seeds so far.
-    SmallSample(Sample),
+    /// The SLO limits a number that varies with the seed. It has the requests of the seeds so far, if it limits their ratio.
+    Chance(Option<Sample>),
 }
 
 /// An SLO that one run cannot settle.
 struct Question {
     index: usize,
     reason: Reason,
+    /// Its values on the seeds so far, if one run's requests are no independent draws.
+    bursts: Option<Bursts>,
     /// Its result on the first seed.
     result: ObjectiveResult,
     /// The first further seed on which it fails, with the result there.
@@ -89,18 +99,24 @@ impl SeedCheck {
     pub fn new(plan: &Arc<Plan>, summary: &Summary, seed: u32) -> Option<Self> {
         custom_document(plan).filter(|_| summary.truncated.is_none())?;
         let question = |(index, result): (usize, &ObjectiveResult)| {
-            let reason = reason(plan, summary, &plan.goals[index].1, result)?;
-            Some(Question { index, reason, result: result.clone(), failure: None })
+            let goal = &plan.goals[index].1;
+            let bursts = Bursts::suspected(plan, summary, goal, result);
+            let reason = reason(plan, summary, (goal, result), bursts.is_some())?;
+            Some(Question { index, reason, bursts, result: result.clone(), failure: None })
         };
         let mut kept = summary.verdicts.clone();
         kept.retain(|verdict| verdict.holds == CheckOutcome::Yes && is_guarantee(&verdict.id));
+        let questions: Vec<_> =
+            summary.objectives.iter().enumerate().filter_map(question).collect();
+        let is_busy = questions.iter().any(|it| it.bursts.as_ref().is_some_and(|it| it.is_busy));
+        let seeds = if is_busy { bursts::BUSY_SEEDS } else { MAX_SEEDS };
         let check = Self {
             plan: Arc::clone(plan),
             first_seed: seed,
             sample_interval: None,
             tried: 0,
-            max_tries: further_seeds(summary.events),
-            questions: summary.objectives.iter().enumerate().filter_map(question).collect(),
+            max_tries: further_seeds_of(seeds, summary.events),
+            questions,
             kept,
             refuted: Vec::new(),
             simulation: None,
@@ -182,10 +198,15 @@ impl SeedCheck {
         for question in self.questions.iter_mut().filter(|question| question.is_open()) {
             let (want, goal) = &self.plan.goals[question.index];
             let result = match &mut question.reason {
-                Reason::SmallSample(pooled) => {
+                Reason::Chance(pooled) => {
                     let (result, _) = objective_of(&facts, want, goal, &metrics, &verdicts);
-                    pooled.requests += result.sample.map_or(0, |sample| sample.requests);
-                    pooled.misses += result.sample.map_or(0, |sample| sample.misses);
+                    if let (Some(pooled), Some(sample)) = (pooled, result.sample) {
+                        pooled.requests += sample.requests;
+                        pooled.misses += sample.misses;
+                    }
+                    if let Some(bursts) = &mut question.bursts {
+                        bursts.add(goal, &result, &metrics);
+                    }
                     result
                 }
                 Reason::Guarantee | Reason::Election => {
@@ -214,7 +235,10 @@ impl Question {
     fn is_open(&self) -> bool {
         match self.reason {
             Reason::Guarantee | Reason::Election => self.failure.is_none(),
-            Reason::SmallSample(pooled) => !is_confirmed(pooled),
+            Reason::Chance(pooled) => {
+                pooled.is_some_and(|pooled| !is_confirmed(pooled))
+                    || self.bursts.as_ref().is_some_and(Bursts::needs_seed)
+            }
         }
     }
 
@@ -240,7 +264,7 @@ impl Question {
                 CaveatCode::OtherSeeds,
                 format!("An election decides this number, and the seeds disagree. {}", failure?),
             ),
-            Reason::SmallSample(pooled) if !pooled.is_met() => {
+            Reason::Chance(Some(pooled)) if !pooled.is_met() => {
                 let [misses, requests] =
                     [pooled.misses, pooled.requests].map(|count| Unit::Count.print(count as f64));
                 let holds =
@@ -251,11 +275,16 @@ impl Question {
                     format!("On {seeds} seeds, {misses} of {requests} requests miss it.{failure}");
                 (holds, CaveatCode::OtherSeeds, text)
             }
-            Reason::SmallSample(pooled) => (
-                CheckOutcome::Undecided,
-                CaveatCode::SmallSample,
-                too_few(pooled, tried + 1, plan)?,
-            ),
+            Reason::Chance(pooled) => {
+                let doubt =
+                    self.bursts.as_ref().zip(failure).and_then(|(it, text)| it.doubt(&text));
+                if let Some((holds, text)) = doubt {
+                    (holds, CaveatCode::OtherSeeds, text)
+                } else {
+                    let text = too_few(pooled?, tried + 1, plan)?;
+                    (CheckOutcome::Undecided, CaveatCode::SmallSample, text)
+                }
+            }
         };
         Some((holds, code.with(text)))
     }
@@ -280,7 +309,12 @@ impl SeedFindings {
 }
 
 /// A guarantee that the run meets is tried even if it is in doubt, because a failure says more.
-fn reason(plan: &Plan, summary: &Summary, goal: &Slo, result: &ObjectiveResult) -> Option<Reason> {
+fn reason(
+    plan: &Plan,
+    summary: &Summary,
+    (goal, result): (&Slo, &ObjectiveResult),
+    has_bursts: bool,
+) -> Option<Reason> {
     let has_passed = result.holds == CheckOutcome::Yes;
     let is_absolute = match (goal, result.sample) {
         (_, Some(sample)) => sample.allowed_miss_ratio <= 0.0,
@@ -294,8 +328,11 @@ fn reason(plan: &Plan, summary: &Summary, goal: &Slo, result: &ObjectiveResult) 
     if !has_passed || matches!(goal, Slo::Verdict(_)) || is_cost(goal.id()) {
         return None;
     }
-    let sample = result.sample.filter(|sample| !is_confirmed(*sample));
-    has_decisive_election(plan).then_some(Reason::Election).or(sample.map(Reason::SmallSample))
+    if has_decisive_election(plan) {
+        return Some(Reason::Election);
+    }
+    let is_small = result.sample.is_some_and(|sample| !is_confirmed(sample));
+    (is_small || has_bursts).then_some(Reason::Chance(result.sample))
 }
 
 fn is_guarantee(id: &str) -> bool {

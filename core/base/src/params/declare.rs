@@ -161,7 +161,7 @@ macro_rules! choices {
                 path: &$crate::params::Path,
                 issues: &mut $crate::params::Issues,
             ) -> Option<Self> {
-                match value.as_str() {
+                match $crate::params::word_of(value, Self::WORDS) {
                     $( Some($word) => Some(Self::$variant), )+
                     _ => {
                         $crate::params::expected_word(value, Self::WORDS, path, issues);

@@ -98,6 +98,14 @@ pub fn expected(value: &Value, allowed: &str, path: &Path, issues: &mut Issues) 
     issues.add(path, format!("expected {allowed}, found {}", describe_value(value)));
 }
 
+/// The option that a value spells. One that is a number, such as a replica's, needs no quotes.
+pub fn word_of<'a>(value: &'a Value, words: &[&'a str]) -> Option<&'a str> {
+    let number = || value.as_u64().map(|number| number.to_string());
+    value
+        .as_str()
+        .or_else(|| number().and_then(|it| words.iter().copied().find(|word| *word == it)))
+}
+
 /// Adds a validation error for a value that is not one of `words`, and suggests the closest match.
 pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Issues) {
     let key = path.as_str().rsplit('.').next().unwrap_or_default();

@@ -25,7 +25,7 @@ pub use excluded::ExcludedKeys;
 pub use field::Field;
 pub use field::{
     Object, SCHEMA, expected, expected_entry, expected_word, is_item_name, is_name, item_name,
-    only_entry, place,
+    only_entry, place, word_of,
 };
 pub use issue::choose;
 pub use issue::{Issue, Issues, Path, capitalize, shorten};

@@ -203,6 +203,8 @@ impl Runtime for InnerRuntime<'_> {
         start(program: u16, request: &Request);
         start_job(number: u32, job: Job) -> bool;
         sync();
+        balance(route: u16, request: &Request, excluded: &[u32]) -> u32;
+        extend_lookup(task: TaskId, wait: Span);
         attempt(route: u16, original: bool);
         attempt_ended(route: u16, outcome: Outcome);
         entered();
@@ -220,7 +222,8 @@ impl Runtime for InnerRuntime<'_> {
         defers_fsync() -> bool;
         version_seen(task: TaskId) -> u64;
         job_threads(job: Job) -> u32;
-        callee_threads(route: u16) -> Option<u32>;
+        callees(route: u16) -> Vec<super::Callee>;
+        is_disk_stalled() -> bool;
         now() -> Instant;
         work(key: DrawKey, sampler: &Sampler) -> Span;
         errs(key: DrawKey) -> bool;

@@ -109,6 +109,19 @@ pub struct OutboundCall {
     pub value: u32,
 }
 
+/// An instance at the end of a route.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Callee {
+    /// True if it is running and ready, and no network partition separates it from the caller.
+    pub is_connected: bool,
+    /// When it last started.
+    pub up_since: Instant,
+    /// Its threads; `None` if they are unlimited.
+    pub threads: Option<u32>,
+    /// The requests that it has not answered; `None` while it is paused, because more may wait in its socket.
+    pub requests: Option<u32>,
+}
+
 /// The stateful part of a process, such as a store or an orchestrator.
 ///
 /// The simulation passes it requests, messages, timers and crashes, and it acts through a [`Runtime`]. See the [module
@@ -207,6 +220,9 @@ pub trait Driver {
         None
     }
 
+    /// Tells a node with queues that a consumer may have connected, disconnected or finished a job that had timed out.
+    fn callees_changed(&mut self, _: &mut dyn Runtime) {}
+
     /// Applies new settings of the driver's node during a run.
     fn configure(&mut self, _: &dyn MachineSettings) {}
 
@@ -302,8 +318,17 @@ pub trait Runtime {
     /// The simulation-wide table of the sequence numbers of published events, from which consumers restore the order of events.
     fn sequences(&mut self) -> &mut Sequences;
 
-    /// The threads of the instances that a route can now reach, counting at least one instance; `None` if they are unlimited.
-    fn callee_threads(&self, route: u16) -> Option<u32>;
+    /// The state of each instance at the end of a route, as this process finds it.
+    fn callees(&self, route: u16) -> Vec<Callee>;
+
+    /// Picks an instance for a request by the route's load balancing. `excluded` is in ascending order, and leaves at least one.
+    fn balance(&mut self, route: u16, request: &Request, excluded: &[u32]) -> u32;
+
+    /// Keeps the caller of a cache-aside lookup waiting for up to `wait`, before the timeout of its attempt starts again.
+    fn extend_lookup(&mut self, task: TaskId, wait: Span);
+
+    /// True while a disk sync is in progress that takes abnormally long.
+    fn is_disk_stalled(&self) -> bool;
 
     /// Releases the thread of a waiting task. The task continues without a thread.
     fn park(&mut self, task: TaskId);

@@ -40,6 +40,9 @@ pub trait Protocol: Sized {
     /// True if the state machine only measures durations, and so gets the monotonic clock instead of the wall clock.
     const USES_MONOTONIC_CLOCK: bool = false;
 
+    /// True if a leader's stalled disk blocks all its messages and replies, heartbeats included, as in etcd's Raft loop.
+    const BLOCKS_ON_DISK: bool = false;
+
     /// Restores the state machine from the durable records in `log`, and appends its outputs to `outputs`. `incarnation` is the number of crashes so far.
     fn recover(&mut self, incarnation: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>);
 
@@ -268,7 +271,11 @@ impl<P: Protocol> Replica<P> {
     /// Executes the state machine's outputs. Sends and replies that follow a `Persist` are held until the disk has synced.
     fn execute_outputs(&mut self, outputs: &mut Vec<Effect<P>>, run: &mut dyn Runtime) {
         self.protocol.observe_step(run);
-        let mut held_outputs: Option<Vec<Effect<P>>> = None;
+        let is_blocked = P::BLOCKS_ON_DISK
+            && self.background_disk.is_none()
+            && self.protocol.leads().is_some()
+            && run.is_disk_stalled();
+        let mut held_outputs: Option<Vec<Effect<P>>> = is_blocked.then(Vec::new);
         for effect in outputs.drain(..) {
             match effect {
                 Output::Persist(record) => {

@@ -229,6 +229,7 @@ impl<C: Clone + 'static> Protocol for Member<C> {
     type Input = Input<C, NoopStateMachine, TaskId>;
 
     const USES_MONOTONIC_CLOCK: bool = true;
+    const BLOCKS_ON_DISK: bool = true;
 
     fn recover(&mut self, _: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>) {
         self.raft = self.raft.restart(log, outputs);

@@ -21,4 +21,5 @@ pub(crate) use network::{MessageRng, Network, Transit};
 pub(crate) use network::{RETRANSMISSION_LIMIT, is_lossy, transmission_offsets};
 pub(crate) use queue::Sequence;
 pub use queue::{Class, Queue};
+pub use streams::SEGMENT_BYTES;
 pub(crate) use streams::{Outgoing, SegmentId, StreamId, Streams};

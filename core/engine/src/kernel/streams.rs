@@ -8,7 +8,7 @@
 //! A lost segment blocks the later ones of its stream (head-of-line blocking). The sender retransmits it as soon as a later
 //! transmission is acknowledged, as RACK does (RFC 8985), or else after a timeout that doubles each time.
 //!
-//! From its first random loss, a stream has a [`CongestionWindow`]. Messages that wait for it are coalesced into one segment of any size.
+//! From its first random loss, a stream has a [`CongestionWindow`]. Messages that wait for it are coalesced into segments of [`SEGMENT_BYTES`].
 //! ACKs are neither lost nor delayed, because traffic in the other direction soon repeats them.
 
 use netsplit_base::collections::{SortedMap, SortedSet};
@@ -19,6 +19,9 @@ use super::network::{backoff_rto, transmission_offsets};
 
 /// The base sequence number of new messages. Lower numbers are reserved for in-flight messages that are reinserted ahead of the backlog.
 const FIRST_SEQUENCE: u64 = 1 << 63;
+
+/// The payload of one TCP segment on Ethernet (the maximum segment size).
+pub const SEGMENT_BYTES: u64 = 1460;
 
 /// One direction of a connection.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -85,6 +88,8 @@ struct Backlog<M> {
     undetected_losses: Vec<u64>,
     /// The sequence numbers of the segments that are [`SegmentStatus::Ready`].
     ready: SortedSet<u64>,
+    /// The bytes that still fit in the unsent segments. A byte stream splits a message at the end of a segment, so they carry over.
+    spare_bytes: u64,
 }
 
 impl<M> Backlog<M> {
@@ -189,20 +194,26 @@ impl<M: Copy> Streams<M> {
         self.insert(stream, 0, message)
     }
 
-    /// Appends a message that waits for the congestion window. It joins the last segment if that has not been sent yet.
-    pub(crate) fn enqueue(&mut self, stream: StreamId, message: M) {
-        let backlog = self.backlogs.get_mut(&stream);
-        if let Some((_, last)) = backlog.and_then(|backlog| backlog.segments.iter_mut().next_back())
+    /// Appends a message that waits for the congestion window. It joins the last segment if that has room, and has not been sent yet.
+    pub(crate) fn enqueue(&mut self, stream: StreamId, message: M, bytes: u64) {
+        let mut spare_bytes = 0;
+        if let Some(backlog) = self.backlogs.get_mut(&stream)
+            && let Some((_, last)) = backlog.segments.iter_mut().next_back()
             && last.status == SegmentStatus::Ready
             && last.losses == 0
         {
-            last.messages.push(message);
-            self.len += 1;
-            return;
+            spare_bytes = backlog.spare_bytes;
+            if let Some(rest) = spare_bytes.checked_sub(bytes) {
+                last.messages.push(message);
+                backlog.spare_bytes = rest;
+                self.len += 1;
+                return;
+            }
         }
         let id = self.push(stream, message);
         if let Some(backlog) = self.backlogs.get_mut(&stream) {
             backlog.make_ready(id.sequence);
+            backlog.spare_bytes = (spare_bytes + SEGMENT_BYTES).saturating_sub(bytes);
         }
     }
 
@@ -211,6 +222,7 @@ impl<M: Copy> Streams<M> {
             segments: SortedMap::new(),
             undetected_losses: Vec::new(),
             ready: SortedSet::new(),
+            spare_bytes: 0,
         });
         let segment = Segment {
             messages: vec![message],
@@ -474,8 +486,8 @@ mod tests {
     fn messages_that_wait_for_the_window_share_a_segment() {
         let (mut streams, lost_segment) = stalled();
         assert!(streams.is_window_limited(STREAM, Instant(300)));
-        streams.enqueue(STREAM, 'b');
-        streams.enqueue(STREAM, 'c');
+        streams.enqueue(STREAM, 'b', 100);
+        streams.enqueue(STREAM, 'c', 100);
         assert_eq!((streams.len(), streams.request_wakeup(STREAM)), (3, None));
         let now = Instant(630);
         assert_eq!(resend(&mut streams, lost_segment, now), Some(("a".into(), 2)));
@@ -490,8 +502,8 @@ mod tests {
     #[test]
     fn a_crash_takes_the_window_and_the_messages_that_wait_for_it() {
         let (mut streams, _) = stalled();
-        streams.enqueue(STREAM, 'b');
-        streams.enqueue(STREAM, 'c');
+        streams.enqueue(STREAM, 'b', 100);
+        streams.enqueue(STREAM, 'c', 100);
         assert_eq!(streams.drain_sender(3), ['a', 'b', 'c']);
         assert!(streams.len() == 0 && !streams.has_window(STREAM));
     }

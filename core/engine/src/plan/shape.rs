@@ -67,6 +67,8 @@ pub struct Capabilities {
     pub is_registry: bool,
     /// The node has consumer groups, and picks the member that receives each event.
     pub has_groups: bool,
+    /// The node has queues, and picks the consumer that receives each job.
+    pub has_queues: bool,
     /// The node has a leader, which a fault can target.
     pub is_led: bool,
     /// The node deduplicates retried writes.

@@ -7,10 +7,10 @@ mod annotations;
 mod breaker_calls;
 mod cpu;
 mod digest;
-pub mod disk_stalls;
 mod entry;
 pub mod exhaustion;
 pub mod failures;
+pub mod gauges;
 pub mod latency_set;
 mod memory;
 mod messages;
@@ -101,8 +101,8 @@ pub struct Recording {
     pub processes: Vec<ProcessSeries>,
     /// The periods in which all threads of a process were busy, by process index. Empty if the run did not track them.
     pub exhausted_periods: Vec<Vec<Range<Instant>>>,
-    /// The longest disk stall of each node, by index, up to the last node that has had one.
-    pub disk_stalls: Vec<Span>,
+    /// The progress of asynchronous work in a sampled run, which keeps no observations.
+    pub gauges: gauges::Gauges,
     /// The request counts and time totals of each node over the whole run, by node index.
     pub nodes: Vec<NodeTotals>,
     /// The totals of each node in the measurement window, by index.

@@ -222,7 +222,11 @@ impl Simulation {
             Body::Response { call, value, outcome, seen, versions } => {
                 out.record_received(&packet);
                 self.receive_session((call, packet.attempt), seen, versions);
+                let is_late = !self.shape.topics.is_empty() && self.calls.get(call).is_none();
                 self.finish_attempt(call, packet.attempt, outcome, value);
+                if is_late {
+                    self.notify_broker(process);
+                }
             }
         }
     }

@@ -12,7 +12,8 @@ use super::event::Event;
 use super::run::Simulation;
 use crate::driver::operation_keys::OperationKeys;
 use crate::driver::{
-    Address, Driver, FanOut, Job, OutboundCall, Runtime, TaskId, TimerKey, TransactionMessages,
+    Address, Callee, Driver, FanOut, Job, OutboundCall, Runtime, TaskId, TimerKey,
+    TransactionMessages,
 };
 use crate::packet::{Body, Packet, Request};
 use crate::payload::{Payload, SessionVersions};
@@ -21,6 +22,9 @@ use crate::protocols::saga::StepCall;
 use crate::recording::accesses::BranchAccess;
 use crate::recording::{Annotation, StepEvent};
 use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
+
+/// A sync that takes this long is a stall, as is any that a fault has slowed.
+const DISK_STALL: Span = Span::from_millis(50);
 
 /// The runtime of one process's driver.
 pub(super) struct DriverRuntime<'a> {
@@ -63,6 +67,7 @@ impl Simulation {
     pub(super) fn crash_driver(&mut self, process: u32) {
         if let Some(machine) = self.processes.driver_state(process) {
             machine.life += 1;
+            machine.stalled_until = Instant::ZERO;
         }
         self.with_driver(process, |driver, run| driver.crash(run));
     }
@@ -246,13 +251,27 @@ impl Runtime for DriverRuntime<'_> {
         &mut self.simulation.event_sequences
     }
 
-    fn callee_threads(&self, route: u16) -> Option<u32> {
-        let Simulation { shape, settings, listings, .. } = &*self.simulation;
-        let plan = &shape.routes[usize::from(route)];
-        let (first, end) = plan.endpoints;
-        let instances = end - first - listings.unlisted(shape, route).len() as u32;
-        let threads = settings.nodes[usize::from(plan.to)].pool.slots?;
-        Some(threads.saturating_mul(instances.max(1)))
+    fn callees(&self, route: u16) -> Vec<Callee> {
+        self.simulation.callees(self.process, route)
+    }
+
+    fn balance(&mut self, route: u16, request: &Request, excluded: &[u32]) -> u32 {
+        self.simulation.balance(self.process, route, request, excluded)
+    }
+
+    fn extend_lookup(&mut self, task: TaskId, wait: Span) {
+        let run = &mut *self.simulation;
+        if run.shape.traits[usize::from(run.processes[self.process].node)].is_aside
+            && let Some(task) = run.tasks.get(task)
+            && run.calls.get(task.request.call).is_some()
+        {
+            run.calls.extended_lookups.insert(task.request.call, run.now + wait);
+        }
+    }
+
+    fn is_disk_stalled(&self) -> bool {
+        let state = self.simulation.processes[self.process].driver_state.as_ref();
+        state.is_some_and(|state| self.simulation.now < state.stalled_until)
     }
 
     fn park(&mut self, task: TaskId) {
@@ -355,11 +374,14 @@ impl Runtime for DriverRuntime<'_> {
         let draw = self.draw(Purpose::Fsync, key);
         let node = self.simulation.processes[process].node;
         if let Some(fsync) = &self.simulation.settings.nodes[node as usize].fsync {
-            let duration = self.simulation.faults.sync_time(process, fsync.sample(draw));
-            if !self.defers_fsync() {
-                self.simulation.recorder.record_if_stalled(node, duration);
-            }
+            let usual = fsync.sample(draw);
+            let duration = self.simulation.faults.sync_time(process, usual);
             let completes_at = self.simulation.now + duration;
+            if (duration > usual || duration >= DISK_STALL)
+                && let Some(machine) = self.simulation.processes.driver_state(process)
+            {
+                machine.stalled_until = completes_at;
+            }
             self.simulation.schedule(completes_at, Event::Synced { process, life });
         }
     }

@@ -112,6 +112,7 @@ impl Simulation {
         self.configure_cpus();
         self.notify_drivers_of_settings();
         self.start_queued_tasks();
+        self.notify_brokers();
     }
 
     fn record_fault(&mut self, fault: u32, begins: bool) {
@@ -164,6 +165,7 @@ impl Simulation {
         }
         let mut out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
         self.transport.release_held(&healed_links, &self.settings, &mut out);
+        self.notify_brokers();
     }
 
     fn apply_condition_change(

@@ -29,6 +29,7 @@ mod budget;
 pub mod call;
 mod client;
 mod connections;
+mod consumers;
 mod controllers;
 mod delivery;
 mod drive;

@@ -52,6 +52,7 @@ pub(super) fn step(run: &mut Simulation, process: u32, input: Input) {
     let (running, queued, parked) = run.tasks.load_counts(process);
     let process_plan = run.shape.processes[process as usize];
     let first_effect = run.replica_effects.len();
+    let refused = run.processes.refuses_connections(process);
     let mut context = Context {
         now: run.now,
         node: &run.settings.nodes[process_plan.node as usize],
@@ -67,7 +68,11 @@ pub(super) fn step(run: &mut Simulation, process: u32, input: Input) {
     for index in first_effect..run.replica_effects.len() {
         execute_effect(run, process, run.replica_effects[index]);
     }
-    run.replica_effects.truncate(first_effect);
+    let is_relisted =
+        run.replica_effects.drain(first_effect..).any(|it| matches!(it, Effect::Publish));
+    if is_relisted || refused != run.processes.refuses_connections(process) {
+        run.notify_brokers();
+    }
 }
 
 fn execute_effect(run: &mut Simulation, process: u32, effect: Effect) {

@@ -34,8 +34,10 @@ const REVISIONS: &[Revision] = revisions![
     "consistency-spectrum" @ 4,
     "double-spend" @ 4,
     "layered-architecture" @ 1,
+    "out-of-order-events" @ 10,
     "quorum" @ 4,
     "rolling-deployment" @ 1,
+    "saga-choreography" @ 10,
     "sync-or-events" @ 4,
     "two-phase-commit" @ 4,
 ];

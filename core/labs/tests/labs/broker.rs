@@ -69,8 +69,8 @@ fn a_subscriber_crash_loses_events_only_with_at_most_once_delivery() {
         !verdict_passed(&at_most_once, "no-event-lost")
             && verdict_passed(&at_most_once, "no-event-twice")
     );
-    // The outage loses 200 events per second for two seconds.
-    assert!((350.0..450.0).contains(&metric_value(&at_most_once, "events_lost")));
+    // The crash loses only the events that the worker held.
+    assert!((1.0..=8.0).contains(&metric_value(&at_most_once, "events_lost")));
     assert!(verdict_passed(&at_least_once, "no-event-lost"));
     assert!(metric_value(&at_least_once, "redelivered") > 0.0);
     assert_eq!(metric_value(&at_most_once, "availability"), 1.0);
@@ -97,7 +97,7 @@ fn a_broker_crash_loses_committed_but_undelivered_events() {
         { "fault": "crash", "at": "8s", "lasts": "1s", "target": "events" },
         { "fault": "crash", "at": "8s", "lasts": "1s", "target": "worker" }
     ]);
-    let topic = json!({ "acknowledge": "before", "delivery": "queue", "parallel": 1000 });
+    let topic = json!({ "acknowledge": "before", "delivery": "queue", "prefetch": 1000 });
     let run = run_checked(&broker_scenario(&topic, "disk", &faults));
     // The loss is 200 events per second times the delivery latency.
     let lost_events = metric_value(&run, "events_lost");
@@ -108,7 +108,7 @@ fn a_broker_crash_loses_committed_but_undelivered_events() {
 fn a_lost_acknowledgement_causes_a_redelivery() {
     let loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["worker"], "to": ["events"], "share": "20%" }]);
     let mut document =
-        broker_scenario(&json!({ "delivery": "queue", "parallel": 1000 }), "disk", &loss);
+        broker_scenario(&json!({ "delivery": "queue", "prefetch": 1000 }), "disk", &loss);
     document
         .set("network.links", json!({ "events->worker": { "transport": "datagram" } }))
         .unwrap();

@@ -18,6 +18,9 @@ pub struct SubscriptionSettings {
     pub deliveries: Option<u32>,
     /// Delay before an unacknowledged event is redelivered.
     pub pause: Span,
+    /// The time after its delivery at which a queue's unacknowledged event returns, whether it has failed or is still being processed. It
+    /// replaces `pause`.
+    pub visibility_timeout: Option<Span>,
 }
 
 /// The ordering guarantee of a [`Subscription`].
@@ -54,6 +57,15 @@ pub enum Input {
     Opened(u32),
     /// A consumer polls the partition with this index. The partition delivers its current backlog, then waits for the next poll.
     Asked(u32),
+    /// The consumers of a queue have room for this many further events. It replaces the earlier credit.
+    Credit(u32),
+    /// The visibility timeout of a delivery attempt has elapsed.
+    TimedOut {
+        /// The event ID.
+        event: u32,
+        /// The attempt number from [`Output::Deliver`].
+        delivery: u32,
+    },
     /// Pauses delivery on this partition. Deliveries in flight continue.
     Closed(u32),
     /// Pauses this partition because its consumer failed. The event in flight is requeued (subject to the delivery limit),
@@ -115,7 +127,7 @@ pub enum Output {
 ///
 /// A log has one lane (FIFO) per partition. Events with the same key share a lane, which delivers one at a time, so a failing event blocks
 /// those behind it. A queue has a single lane that delivers concurrently, so other events overtake a failing one. In both, an event that
-/// awaits redelivery still counts as in flight, which limits the deliveries to a subscriber that is down.
+/// awaits redelivery still counts as in flight. The consumers of a queue pull: it delivers only as many events as they give [`Input::Credit`] for.
 ///
 /// The consumer of a log fetches the waiting events of a lane as one batch, and processes them in order before it fetches again.
 ///
@@ -228,13 +240,6 @@ impl Subscription {
         self.settings = SubscriptionSettings { order, parallel, ..settings };
     }
 
-    /// Changes a queue's limit on unacknowledged events, from the next input on. The partitions of a log stay as they are.
-    pub fn set_max_in_flight(&mut self, limit: u32) {
-        if self.settings.order == DeliveryOrder::Free {
-            self.settings.parallel = limit;
-        }
-    }
-
     /// The IDs of the outstanding events (queued, in flight or awaiting redelivery), in ascending order.
     pub fn open(&self) -> impl Iterator<Item = u32> {
         self.outstanding_events.keys().copied()
@@ -249,6 +254,12 @@ impl Subscription {
     pub fn awaits(&self, event: u32, delivery: u32) -> bool {
         let outstanding = self.outstanding_events.get(&event);
         outstanding.is_some_and(|state| state.is_in_flight && state.delivery_count == delivery)
+    }
+
+    /// True if an acknowledgement of this attempt would complete the event. After a visibility timeout, the first one of any attempt does.
+    pub fn accepts(&self, event: u32, delivery: u32) -> bool {
+        let may_be_late = self.settings.visibility_timeout.is_some();
+        self.awaits(event, delivery) || may_be_late && self.outstanding_events.contains_key(&event)
     }
 
     /// Returns whether the fetch batch of an in-flight event has an earlier event, and whether it has a later event.
@@ -289,6 +300,14 @@ impl Subscription {
                 let lane = lane as usize;
                 let queued_count = self.lanes[lane].queued_events.len() as u32;
                 self.open_lane(lane, FlowControl::Asked(queued_count), out);
+            }
+            Input::Credit(events) => self.open_lane(0, FlowControl::Asked(events), out),
+            Input::TimedOut { event, delivery } => {
+                let outstanding = self.outstanding_events.get(&event);
+                if outstanding.is_some_and(|state| state.delivery_count == delivery) {
+                    self.reclaim(event, out);
+                    self.deliver_next(0, out);
+                }
             }
             Input::Closed(lane) => self.lanes[lane as usize].close(),
             Input::TakenBack(lane) => {
@@ -361,25 +380,33 @@ impl Subscription {
         if outstanding.is_in_flight {
             return;
         }
-        let lane_index = outstanding.lane;
-        let lane = &mut self.lanes[lane_index];
+        self.settle(event, Output::Expired(event), out);
+    }
+
+    /// Ends an event that is queued, in flight or awaiting redelivery.
+    fn settle(&mut self, event: u32, outcome: Output, out: &mut Vec<Output>) {
+        let Some(outstanding) = self.outstanding_events.remove(&event) else {
+            return;
+        };
+        let lane = &mut self.lanes[outstanding.lane];
         if let Some(queue_position) = lane.queued_events.iter().position(|queued| *queued == event)
         {
             lane.queued_events.remove(queue_position);
             lane.fetched_count -= usize::from(queue_position < lane.fetched_count);
         } else {
-            // The event awaits redelivery.
             lane.unacked_count -= 1;
         }
-        self.outstanding_events.remove(&event);
-        out.extend([Output::Commit(event), Output::Expired(event)]);
-        self.deliver_next(lane_index, out);
+        out.extend([Output::Commit(event), outcome]);
+        self.deliver_next(outstanding.lane, out);
     }
 
     fn handle_redelivery_timer(&mut self, event: u32, out: &mut Vec<Output>) {
         let lane = self.outstanding_events.get(&event).map(|outstanding| outstanding.lane);
         if lane.is_some_and(|lane| self.lanes[lane].flow_control == FlowControl::Closed) {
             self.requeue(event, out);
+        } else if self.settings.order == DeliveryOrder::Free {
+            self.requeue(event, out);
+            self.deliver_next(0, out);
         } else {
             self.deliver(event, out);
         }
@@ -424,6 +451,9 @@ impl Subscription {
 
     fn handle_delivery_end(&mut self, event: u32, delivery: u32, end: End, out: &mut Vec<Output>) {
         if !self.awaits(event, delivery) {
+            if end == End::Acknowledged && self.accepts(event, delivery) {
+                self.settle(event, Output::Done(event), out);
+            }
             return;
         }
         let Some(outstanding) = self.outstanding_events.get_mut(&event) else {
@@ -450,6 +480,7 @@ impl Subscription {
             (End::Failed, false) if state.is_expired => {
                 out.extend([Output::Commit(event), Output::Expired(event)]);
             }
+            (End::Failed, false) if self.settings.visibility_timeout.is_some() => return,
             (End::Failed, false) => return out.push(Output::Pause { event, pause }),
         }
         self.outstanding_events.remove(&event);

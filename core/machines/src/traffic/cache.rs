@@ -63,6 +63,8 @@ pub struct Cache<T> {
     loads: SortedMap<u32, Load<T>>,
     /// The ID that the next load will get.
     next_load_id: u32,
+    /// How long the last measured load of any key took.
+    last_load_time: Option<Span>,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -71,15 +73,17 @@ struct Entry {
     /// The entry's position in the LRU order.
     lru_position: u64,
     expires_at: Instant,
-    /// How long it took to load the entry.
-    load_time: Span,
+    /// How long the last measured load of the key took; `None` for a value that was preloaded or written.
+    load_time: Option<Span>,
 }
 
 /// A load in flight.
 #[derive(Clone, PartialEq, Debug)]
 struct Load<T> {
     id: u32,
+    /// The start of the earliest load that is still unfinished.
     started_at: Instant,
+    lease_ends_at: Instant,
     waiters: Vec<T>,
 }
 
@@ -93,6 +97,7 @@ impl<T> Cache<T> {
             access_count: 0,
             loads: SortedMap::new(),
             next_load_id: 0,
+            last_load_time: None,
         }
     }
 
@@ -120,7 +125,9 @@ impl<T> Cache<T> {
         self.next_load_id += 1;
         // If several loads of a key overlap, the load time is measured from the start of the earliest.
         if !self.is_loading(now, key) {
-            let load = Load { id: load_id, started_at: now, waiters: Vec::new() };
+            let started_at = self.loads.get(&key).map_or(now, |load| load.started_at);
+            let lease_ends_at = now + self.settings.lease;
+            let load = Load { id: load_id, started_at, lease_ends_at, waiters: Vec::new() };
             self.loads.insert(key, load);
         }
     }
@@ -128,13 +135,14 @@ impl<T> Cache<T> {
     /// True if a load of the key is in flight and its lease has not expired.
     fn is_loading(&self, now: Instant, key: u32) -> bool {
         let load = self.loads.get(&key);
-        load.is_some_and(|load| now < load.started_at + self.settings.lease)
+        load.is_some_and(|load| now < load.lease_ends_at)
     }
 
-    /// Decides on an early refresh, which is likelier near expiry and for slow loads.
+    /// Decides on an early refresh, which is likelier near expiry and for slow loads. Until a load has been measured, it is assumed to take one lease.
     fn refreshes_early(&self, now: Instant, key: u32, entry: &Entry, random: f64) -> bool {
         let eagerness = self.settings.eagerness;
-        let lead_time_secs = || entry.load_time.as_secs() * eagerness * -ln(1.0 - random);
+        let load_time = entry.load_time.or(self.last_load_time).unwrap_or(self.settings.lease);
+        let lead_time_secs = || load_time.as_secs() * eagerness * -ln(1.0 - random);
         eagerness > 0.0
             && !self.is_loading(now, key)
             && lead_time_secs() >= (entry.expires_at - now).as_secs()
@@ -149,7 +157,8 @@ impl<T> Cache<T> {
         if load.is_none() && self.settings.coalesce {
             return Vec::new();
         }
-        let load_time = load.as_ref().map_or(Span::ZERO, |load| now - load.started_at);
+        let load_time = load.as_ref().map(|load| now - load.started_at);
+        self.last_load_time = load_time.or(self.last_load_time);
         self.put(now, key, value, (load_time, random));
         load.map_or_else(Vec::new, |load| load.waiters)
     }
@@ -159,24 +168,30 @@ impl<T> Cache<T> {
     /// `random` is a uniform random number from 0 to 1, used for TTL jitter.
     pub fn replace(&mut self, now: Instant, key: u32, value: u32, random: f64) -> Vec<T> {
         let waiters = self.drop(key);
-        self.put(now, key, value, (Span::ZERO, random));
+        self.put(now, key, value, (None, random));
         waiters
     }
 
     /// Inserts an entry to pre-warm the cache. `age`, from 0 to 1, is the fraction of the entry's TTL that has already elapsed.
     pub fn preload(&mut self, now: Instant, key: u32, value: u32, age: f64) {
         let jitter = std::mem::replace(&mut self.settings.jitter, 1.0);
-        self.put(now, key, value, (Span::ZERO, age));
+        self.put(now, key, value, (None, age));
         self.settings.jitter = jitter;
     }
 
-    fn put(&mut self, now: Instant, key: u32, value: u32, (load_time, random): (Span, f64)) {
+    fn put(
+        &mut self,
+        now: Instant,
+        key: u32,
+        value: u32,
+        (load_time, random): (Option<Span>, f64),
+    ) {
         let expiry = |ttl: Span| now + ttl.scaled(1.0 - self.settings.jitter * random);
         let entry = Entry {
             value,
             lru_position: 0,
             expires_at: self.settings.ttl.map_or(Instant::NEVER, expiry),
-            load_time,
+            load_time: load_time.or_else(|| self.entries.get(&key)?.load_time),
         };
         if let Some(old) = self.entries.insert(key, entry) {
             self.lru_order.remove(&old.lru_position);
@@ -344,6 +359,17 @@ mod tests {
         assert_eq!(cache.look_up(at(91), 1, 0.99, 'c'), Lookup::Hit(7));
         cache.keep(at(95), 1, 8, 0.5);
         assert_eq!(cache.look_up(at(180), 1, 0.5, 'd'), Lookup::Hit(8));
+    }
+
+    #[test]
+    fn a_preloaded_entry_and_one_that_a_stampede_has_rewritten_are_refreshed_early() {
+        let mut cache = Cache::new(CacheSettings { eagerness: 1.0, ..BASE_SETTINGS });
+        cache.preload(at(0), 1, 7, 0.0);
+        assert_eq!(cache.look_up(at(90), 1, 0.5, 'a'), Lookup::Load);
+        cache.keep(at(100), 1, 8, 0.5);
+        cache.keep(at(100), 1, 8, 0.5);
+        assert_eq!(cache.look_up(at(180), 1, 0.86, 'b'), Lookup::Hit(8));
+        assert_eq!(cache.look_up(at(180), 1, 0.87, 'b'), Lookup::Load);
     }
 
     #[test]

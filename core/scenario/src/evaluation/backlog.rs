@@ -9,6 +9,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{EvaluationContext, TimeAxis, ratio};
 use netsplit_engine::plan::{Load, Op, Plan, Program};
 use netsplit_engine::recording::Recording;
+use netsplit_engine::recording::gauges::Gauge;
 use netsplit_engine::vocabulary::Outcome;
 
 use super::requests::Totals;
@@ -229,8 +230,41 @@ pub(super) fn find_unsteady(facts: &EvaluationContext<'_>, charts: &[Chart]) -> 
             backlog_of("the projection backlog", BacklogKind::Named, values("projections")?, 1.0)
         })
         .or_else(|| backlog_of("", BacklogKind::ReplicationLag, values("lag")?, 0.05))
+        .or_else(|| {
+            let mut backlogs = sampled_backlogs(facts).into_iter();
+            backlogs.find_map(|(name, values)| backlog_of(&name, BacklogKind::Named, values, 1.0))
+        })
         .or_else(|| in_flight_backlog(facts, queues))
         .or_else(|| overflowing(facts.plan, facts.recording))
+}
+
+/// The backlogs of a sampled run, each with its description: waiting events, and the log entries that a follower or a projection lacks.
+fn sampled_backlogs(facts: &EvaluationContext<'_>) -> Vec<(String, Vec<f64>)> {
+    let (plan, recording) = (facts.plan, facts.recording);
+    if recording.sampled == 0 {
+        return Vec::new();
+    }
+    let series = |level: &dyn Fn(usize) -> Option<u64>| -> Option<Vec<f64>> {
+        (0..TimeAxis::of(recording).bins()).map(|bin| Some(level(bin)? as f64)).collect()
+    };
+    let gauges = |node: &NodeShape, gauge, bin| {
+        let running = node.processes().filter(|it| !recording.unfinished.is_unready(*it));
+        running.filter_map(move |process| recording.gauges.at(process, gauge, bin))
+    };
+    let mut backlogs = Vec::new();
+    for (index, node) in plan.shape.topology.nodes.iter().enumerate() {
+        let events = series(&|bin| gauges(node, Gauge::Backlog, bin).max());
+        backlogs.extend(events.map(|it| (format!("the backlog of events in {}", node.label), it)));
+        let callees = plan.shape.routes_of[index].iter().map(|route| {
+            &plan.shape.topology.nodes[usize::from(plan.shape.routes[usize::from(*route)].to)]
+        });
+        let lag = series(&|bin| {
+            let newest = callees.clone().flat_map(|it| gauges(it, Gauge::Position, bin)).max()?;
+            Some(newest.saturating_sub(gauges(node, Gauge::Position, bin).min()?))
+        });
+        backlogs.extend(lag.map(|it| (format!("the replication backlog of {}", node.label), it)));
+    }
+    backlogs
 }
 
 /// The queue of a node that an open loop overloads so slightly that its growth looks like a random walk.

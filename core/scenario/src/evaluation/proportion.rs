@@ -13,7 +13,7 @@ use super::requests::{
 /// The measured requests of a run, against one SLO.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SloSample {
-    pub(super) counts: Sample,
+    pub(crate) counts: Sample,
     /// For a percentile SLO, the latency above which a request misses it.
     pub(super) latency_limit: Option<Span>,
     /// True for a percentile that leaves out failed requests.

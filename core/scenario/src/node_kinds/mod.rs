@@ -46,7 +46,8 @@ pub use topics::{Subscription, subscriptions};
 pub(crate) use broker::loops::check as check_event_loops;
 pub(crate) use broker::observer::{pending_predicate, topics};
 pub(crate) use broker::{
-    delivers_to_group, guards_minimum_isr, has_retention, limits_poll_interval, subscriber_routes,
+    delivers_to_group, guards_minimum_isr, has_retention, limits_poll_interval, redelivers,
+    subscriber_routes,
 };
 pub(crate) use cache::unconfirmed_flushes;
 pub(crate) use database::{polling_relays, split_read};

@@ -34,15 +34,15 @@ pub(super) fn resolve(
     let traits =
         callee.map_or_else(Capabilities::default, |callee| node_kinds::of(callee).traits());
     let elects_primary = instances > 1 && callee.is_some_and(unused_policies::elects_primary);
-    let has_consumer_groups = caller_has_groups(scenario, name);
+    let is_delivery = picks_consumers(scenario, name);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
     let limits_instances = call.limits_instances();
     let has_shared_pool =
         !limits_instances && call.connections.as_ref().is_some_and(|pool| !pool.per_instance);
     let picks_instance =
-        has_leader || has_consumer_groups || limits_instances || call.retry.reselect.is_some();
+        has_leader || is_delivery || limits_instances || call.retry.reselect.is_some();
     policies::connections::add_implied_settings(&mut call, picks_instance);
-    let needs_binding = has_consumer_groups || limits_instances || reads_from_followers;
+    let needs_binding = is_delivery || limits_instances || reads_from_followers;
     let health_check = call.health_check.as_ref();
     let mut route = RouteSettings {
         timeout: call.timeout,
@@ -102,11 +102,14 @@ fn connect_timeout(call: &Call, instances: u32) -> Option<Span> {
     of_pool.or_else(|| policies::connections::connect_timeout(call, instances))
 }
 
-/// True if the caller of the call `name` delivers to consumer groups.
-fn caller_has_groups(scenario: &Scenario, name: &str) -> bool {
+/// True if the caller of the call `name` picks the instance itself: the member of a consumer group, or a queue's consumer.
+fn picks_consumers(scenario: &Scenario, name: &str) -> bool {
     let caller = name.split_once("->").map(|(caller, _)| caller);
     let caller = caller.and_then(|caller| scenario.nodes.get(caller));
-    caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups)
+    caller.is_some_and(|caller| {
+        let traits = node_kinds::of(caller).traits();
+        traits.has_groups || traits.has_queues
+    })
 }
 
 /// Reports keys that conflict with the call's other settings. A call that exists only under some option of a control has no route, and is

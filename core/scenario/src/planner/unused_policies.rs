@@ -12,7 +12,7 @@ use crate::scenario::{
 pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (route, call) in &scenario.calls {
-        let callee = route.split_once("->").map_or("", |(_, callee)| callee);
+        let (caller, callee) = route.split_once("->").unwrap_or_default();
         let Some(node) = scenario.nodes.get(callee) else {
             continue;
         };
@@ -21,6 +21,9 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
             let problem = format!("has no effect, because {} {reason}", shorten(callee));
             notices.push(Notice::new(&path, problem, "remove it"));
         }
+        if scenario.nodes.get(caller).is_some_and(|caller| has_only_queues_for(caller, callee)) {
+            notices.extend(steering_notices(call, &Path::root().child("calls").child(route)));
+        }
         let path = Path::root().child("calls").child(route).child("eject");
         notices.extend(call.eject.as_ref().and_then(|eject| ejection_notice(eject, &path)));
         if call.limit.as_ref().is_some_and(Limit::is_per_user) {
@@ -28,6 +31,24 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
         }
     }
     notices
+}
+
+fn has_only_queues_for(caller: &Node, subscriber: &str) -> bool {
+    matches!(&caller.kind, Kind::Broker(broker) if broker.has_only_queues_for(subscriber))
+}
+
+/// Warns about the policies that would choose among a queue's consumers.
+fn steering_notices(call: &Call, path: &Path) -> impl Iterator<Item = Notice> {
+    let policies = [
+        ("backups", call.backups > 0),
+        ("discovery", call.discovery.is_some()),
+        ("dns", call.dns.is_some()),
+        ("eject", call.eject.is_some()),
+        ("health_check", call.health_check.is_some()),
+    ];
+    let problem = "steers no job, because the consumers of a queue pull their jobs";
+    let written = policies.into_iter().filter(|(_, is_set)| *is_set);
+    written.map(move |(key, _)| Notice::new(&path.child(key), problem.to_owned(), "remove it"))
 }
 
 /// Warns about a per-user rate limit if no user ever sends a second request.

@@ -1,11 +1,13 @@
 //! Collects the caveats that do not depend on the results of SLOs, and gives each source its code.
 
 use netsplit_base::caveat::{Caveat, CaveatCode};
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Notice, Plan};
 use netsplit_engine::recording::{Budget, Recording};
 
 use super::bounds::ambiguous_bound;
-use super::{hidden_causes, model_limits};
+use super::hidden_causes;
+use super::model_limits::ModelLimits;
 use crate::evaluation::{self, doubts};
 use crate::scenario::aliases::standard::standard_path;
 
@@ -24,7 +26,8 @@ pub fn plan_caveats(plan: &Plan) -> Vec<Caveat> {
     caveats
 }
 
-pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
+pub(super) fn run_caveats(facts: &EvaluationContext<'_>) -> Vec<Caveat> {
+    let (plan, recording) = (facts.plan, facts.recording);
     let texts = |notices: &[Notice]| notices.iter().map(notice_text).collect();
     let assumptions = &plan.assumptions;
     let missed = doubts::missed_fault_paths(plan, recording);
@@ -47,7 +50,7 @@ pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
             texts(evaluation::postponed_replica_notice(plan, recording).as_slice()),
         ),
         (CaveatCode::HiddenCause, hidden_causes::notices(plan, recording)),
-        (CaveatCode::ModelLimit, model_limits::notices(plan, recording)),
+        (CaveatCode::ModelLimit, ModelLimits::notices(facts)),
     ];
     let mut caveats = Vec::new();
     for (code, texts) in sources {
@@ -74,7 +77,7 @@ pub(super) fn truncation_warning(plan: &Plan, recording: &Recording) -> Option<S
 fn sampling_warning(recording: &Recording) -> Option<String> {
     (recording.sampled > 0).then(|| {
         format!(
-            "Only one request in {} was recorded (sampling). Request metrics still count every request, and percentiles are at most 1.6 % too high. Correctness checks and the metrics of node kinds are skipped, because they need the record of every request. So are the caveats that rely on them: this run cannot see a growing replication lag, consumer lag or outbox backlog, unwritten defaults, or reads that skip a transaction.",
+            "Only one request in {} was recorded (sampling). Request metrics still count every request, and percentiles are at most 1.6 % too high. Correctness checks and the metrics of node kinds are skipped, because they need the record of every request. So are the caveats that rely on them: this run cannot see unwritten defaults, or reads that skip a transaction.",
             recording.sampled
         )
     })

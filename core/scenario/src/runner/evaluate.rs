@@ -13,6 +13,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
 use super::bounds::ambiguous_bound;
+use super::model_limits::ModelLimits;
 use super::{cache_errors, caveats};
 use crate::censoring::{in_worst_case, value_text};
 use crate::evaluation::incident::is_incident_metric;
@@ -47,7 +48,7 @@ pub fn evaluate_trial(facts: &EvaluationContext<'_>) -> Summary {
         objectives.push(result);
         warnings.extend(warning);
     }
-    let mut caveats = caveats::run_caveats(plan, recording);
+    let mut caveats = caveats::run_caveats(facts);
     caveats.extend(cache_errors::notice(facts, &metrics));
     caveats.extend(doubts::of_run(facts));
     let has_failure = objectives.iter().any(|slo| slo.holds == CheckOutcome::No);
@@ -150,7 +151,8 @@ pub fn objective_of(
         .map(|sample| doubts::with_unexcused_failures(facts, goal, sample));
     let is_met = result.holds == CheckOutcome::Yes;
     let doubt = ambiguous_bound(want, goal).map(|text| CaveatCode::BareThreshold.with(text));
-    let doubt = doubt.or_else(|| is_met.then(|| doubts::of_slo(facts, goal)).flatten());
+    let doubt_of_pass = || doubts::of_slo(facts, goal).or_else(|| ModelLimits::doubt(facts, goal));
+    let doubt = doubt.or_else(|| is_met.then(doubt_of_pass).flatten());
     let warning = doubt.map(|doubt| result.doubt(doubt));
     if facts.plan.assumptions.is_assumed_slo(want) {
         result.says += " This SLO is assumed; replace it with your own.";

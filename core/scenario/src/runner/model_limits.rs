@@ -1,16 +1,19 @@
 //! Notices of the simplifications in `docs/limits.md` that a run depends on.
 //!
-//! Each limit is reported once, with the first node or call at which the run meets it.
+//! Each limit is reported once, with the first node or call at which the run meets it. One that could change a pass makes it inconclusive.
 
+mod bias;
 mod hosts;
 
+use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::collections::SortedSet;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::kernel::{Effect, LinkProfile};
+use netsplit_engine::kernel::{Effect, LinkProfile, SEGMENT_BYTES};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::{
     DeploymentPlan, FaultSchedule, LifecycleSettings, NodeSettings, Plan, PlannedFault, Release,
-    RouteSettings,
+    RouteSettings, Slo,
 };
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{
@@ -18,15 +21,16 @@ use netsplit_engine::vocabulary::{
 };
 use netsplit_machines::traffic::Strategy;
 
-use crate::node_kinds::{database, delivers_to_group, guards_minimum_isr, limits_poll_interval};
+use crate::assumptions::custom_document;
+use crate::node_kinds::{
+    database, delivers_to_group, guards_minimum_isr, limits_poll_interval, redelivers,
+};
 use crate::policies::connects_per_attempt;
 use crate::stores;
-
-/// The payload of one TCP segment on Ethernet, in bytes.
-const TCP_SEGMENT_BYTES: u64 = 1460;
+use bias::Bias;
 
 /// TCP's initial congestion window, in bytes.
-const INITIAL_WINDOW_BYTES: u64 = 10 * TCP_SEGMENT_BYTES;
+const INITIAL_WINDOW_BYTES: u64 = 10 * SEGMENT_BYTES;
 
 /// The default limit of a listen backlog on Linux (`somaxconn`).
 const LISTEN_BACKLOG: u64 = 4096;
@@ -37,16 +41,17 @@ const LONG_QUEUE: u32 = 10_000;
 /// The time that a cloud load balancer may take to remove an endpoint.
 const CLOUD_ENDPOINT_DELAY: Span = Span::from_millis(10_000);
 
-/// Whether a run meets a limit at a call, and the consequence.
-type CallLimit = (fn(&UsedCall<'_>) -> bool, &'static str);
+/// Whether a run meets a limit at a call, the consequence, and how it may flatter a result.
+type CallLimit = (fn(&UsedCall<'_>) -> bool, &'static str, fn(&UsedCall<'_>) -> Bias);
 
-/// Whether a run meets a limit at the node with this index, and the consequence.
-type NodeLimit = (fn(&Plan, &Recording, usize) -> bool, &'static str);
+/// Whether a run meets a limit at the node with this index, the consequence, and how it may flatter a result.
+type NodeLimit = (fn(&Plan, &Recording, usize) -> bool, &'static str, Bias);
 
 const CALL_LIMITS: [CallLimit; 14] = [
     (
         |call| call.breaker_ignores(&[Outcome::BulkheadFull, Outcome::TooManyRequests]),
         "the circuit breaker does not count rejections by a bulkhead or a rate limit as failures, whereas resilience4j does unless it ignores their exceptions, so a burst can open a real breaker",
+        |_| Bias::Milder,
     ),
     (
         |call| {
@@ -58,22 +63,27 @@ const CALL_LIMITS: [CallLimit; 14] = [
             ])
         },
         "the circuit breaker counts HTTP 4xx as a success, whereas resilience4j counts every exception by default, so client errors can open a real breaker",
+        |_| Bias::Milder,
     ),
     (
-        |call| call.is_lossy && call.largest_message() > TCP_SEGMENT_BYTES,
+        |call| call.is_lossy && call.largest_message() > SEGMENT_BYTES,
         "each message is one packet, so packet loss delays large messages less often than on a real network",
+        bias::of_large_messages,
     ),
     (
         |call| call.is_lossy && call.has_long_round_trip,
         "the retransmission timeout does not adapt to the round-trip time, so lost packets are resent too early; raise `network.retransmit`",
+        bias::of_early_retransmission,
     ),
     (
         |call| call.is_lossy && connects_per_attempt(call.settings),
         "a lost handshake packet is resent after `network.retransmit`, whereas Linux waits 1 s, so new connections open too quickly",
+        bias::of_handshake_loss,
     ),
     (
         |call| call.settings.connect_round_trips > 2 && connects_per_attempt(call.settings),
         "TLS session resumption is not modelled, so every request pays for a full handshake",
+        |_| Bias::Unknown,
     ),
     (
         |call| {
@@ -82,10 +92,12 @@ const CALL_LIMITS: [CallLimit; 14] = [
                 && call.settings.timeout.or(call.settings.deadline).is_none()
         },
         "keepalive pings are not modelled, so a call without a timeout never detects a dead connection",
+        |_| Bias::Unknown,
     ),
     (
         |call| connects_per_attempt(call.settings) && call.largest_message() > INITIAL_WINDOW_BYTES,
         "TCP slow start is not modelled, so large messages on new connections take too few round trips",
+        bias::of_slow_start,
     ),
     (
         |call| {
@@ -94,14 +106,17 @@ const CALL_LIMITS: [CallLimit; 14] = [
                 && call.callee().accepts.is_none()
         },
         "encryption takes no CPU time, so a TLS handshake for every request is too cheap; set the callee's `connections.work`",
+        |_| Bias::Unknown,
     ),
     (
         |call| !call.settings.has_pool && call.cannot_reconnect_in_time(),
         "connections are free, whereas a real client may reconnect after a timeout, and a TLS handshake would make it time out again; set the call's `connections`",
+        |_| Bias::Milder,
     ),
     (
         |call| call.is_lossy && call.settings.dns_ttl.is_some(),
         "DNS lookups are instant and never fail, whereas a lost query stalls a real resolver for seconds",
+        |_| Bias::Unknown,
     ),
     (
         |call| {
@@ -109,57 +124,72 @@ const CALL_LIMITS: [CallLimit; 14] = [
                 .any(|fault| call.overflows_backlog(fault))
         },
         "kernel buffers are unlimited, so a paused process keeps requests that a real listen backlog would drop",
+        |_| Bias::Unknown,
     ),
     (
         |call| call.holds_connection() && database::locks_rows(call.callee()),
         "a held connection releases its row locks after each call, so a real open transaction blocks other writers for longer",
+        |_| Bias::Milder,
     ),
     (
         |call| delivers_to_group(call.caller(), call.route) && call.has_crashed_callee(),
         "offsets are committed for each event, whereas Kafka consumers commit whole batches, so a real consumer crash repeats or loses more events",
+        |call| {
+            if redelivers(call.caller(), call.route) { Bias::FewerRepeats } else { Bias::Unknown }
+        },
     ),
 ];
 
-const NODE_LIMITS: [NodeLimit; 22] = [
+const NODE_LIMITS: [NodeLimit; 21] = [
     (
         stores::reads_every_replica,
         "each read goes to all replicas, whereas Cassandra asks only the read quorum, so its reads need less capacity but wait for a slow or dead replica; set `replication.read_all_replicas` to false",
+        Bias::Unknown,
     ),
     (
         stores::needs_hash_ring,
         "every replica stores every key, whereas a ring with more nodes than replicas has more capacity, and can lose the quorum of only some keys; set `replication.nodes`",
+        Bias::Unknown,
     ),
     (
         stores::returns_without_hints,
         "no hints are kept for a replica that is down, whereas Cassandra's coordinators deliver the missed writes when it returns, so it is stale for a shorter time there; set `replication.coordinator_hints`",
+        Bias::Unknown,
     ),
     (
         stores::fails_over_as_in_paper,
         "followers vote before they notice the loss of the leader, whereas those of Consul, Nomad and Vault refuse, so an unplanned failover takes about twice as long there; set `replication.sticky_followers`",
+        Bias::Unknown,
     ),
     (
         stores::reads_before_heartbeat,
         "followers learn of a commit with the next write or heartbeat, whereas etcd and ZooKeeper announce it at once, so their follower reads are stale less often; set `replication.announce_commits`",
+        Bias::Unknown,
     ),
     (
         stores::has_random_leader_region,
         "the seed decides which region has the leader, and so the latency; set `replication.first_leader`",
+        Bias::Unknown,
     ),
     (
         has_cdc_failover,
         "change data capture resumes on the new primary, whereas it stops in PostgreSQL unless its replication slot is synchronised to the standby",
+        Bias::Unknown,
     ),
     (
         has_booted_without_scaling,
         "booting takes no CPU time, whereas a real autoscaler may scale up on the CPU use of starting replicas",
+        Bias::Unknown,
     ),
     (
         relies_on_endpoint_delay,
         "callers stop using a terminating replica after 500 ms, whereas a cloud load balancer can take 10 s or more; set `endpoint_delay`",
+        Bias::Milder,
     ),
     (
         restarts_without_handover,
         "this mode has no planned switchover, so a rollout stops its leader like a crash, and a real switchover is shorter",
+        Bias::Unknown,
     ),
     (
         |plan, _, node| {
@@ -171,14 +201,17 @@ const NODE_LIMITS: [NodeLimit; 22] = [
             guards_minimum_isr(&plan.settings[0].nodes[node]) && plan.faults.iter().any(restarts)
         },
         "a restart waits until enough other replicas are in sync, whereas Kafka's controlled shutdown does not, so the tool that restarts the brokers must check the ISR",
+        Bias::Unknown,
     ),
     (
         |plan, _, node| limits_poll_interval(&plan.settings[0].nodes[node]),
         "`max_poll_interval` applies to each event, whereas Kafka applies it to up to `max.poll.records` events, so a real consumer exceeds it sooner",
+        Bias::Unknown,
     ),
     (
         has_scaled_up,
         "the autoscaler gets metrics without delay and never waits for cluster capacity, so a real scale-up takes longer",
+        Bias::Milder,
     ),
     (
         |plan, recording, node| {
@@ -189,14 +222,17 @@ const NODE_LIMITS: [NodeLimit; 22] = [
                 && has_observed(plan, recording, node, is_kill)
         },
         "a failed liveness probe kills the replica at once, whereas Kubernetes waits up to the grace period, so a real restart can take longer",
+        Bias::Milder,
     ),
     (
         replaces_all_at_once,
         "a ready replica gets traffic at once, whereas a real load balancer takes time to add an endpoint, so the downtime of this rollout is too short",
+        Bias::Milder,
     ),
     (
         exceeds_cpu_request,
         "replicas use more CPU than they request, and contention with other pods is not modelled, so they would be slower on a busy machine",
+        Bias::Unknown,
     ),
     (
         |plan, recording, node| {
@@ -205,10 +241,12 @@ const NODE_LIMITS: [NodeLimit; 22] = [
             is_long && plan.settings[0].nodes[node].max_requests.is_none()
         },
         "10,000 or more requests are queued, and their memory is not modelled, so a real process might run out of memory",
+        Bias::NoCrash,
     ),
     (
         |plan, _, node| database::needs_predicate_locks(&plan.settings[0].nodes[node]),
         "predicate locks are not modelled, so real transactions that scan a table abort more often",
+        Bias::Milder,
     ),
     (
         |plan, recording, node| {
@@ -217,39 +255,64 @@ const NODE_LIMITS: [NodeLimit; 22] = [
                 && has_observed(plan, recording, node, is_branch)
         },
         "2PC branches do not count towards the thread limit, so a real database saturates earlier",
+        Bias::Milder,
     ),
     (
         hosts::ignores_clock_offset,
         "a clock `offset` has no effect here, because this node uses only the monotonic clock, whereas Cassandra's drivers timestamp writes with the client's wall clock, and Redis expires locks by its own; skew a store's coordinator, or set the fault's `rate`",
+        Bias::Unknown,
     ),
     (
         hosts::has_fast_disk_in_slowdown,
         "a `slow` fault does not lengthen `fsync`, whereas a stalled disk on a real leader can block all writes; to test that, give the fault `disk: true`",
-    ),
-    (
-        stores::has_disk_stall,
-        "a leader whose disk stalls keeps sending heartbeats and commits through its followers, whereas etcd elects a new leader and hashicorp/raft blocks all writes; a `pause` fault is closer to etcd",
+        Bias::Unknown,
     ),
 ];
 
-/// The notices of a run.
-pub(super) fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
-    let topology = &plan.shape.topology;
-    let routes = 0..topology.routes.len();
-    let calls: Vec<_> = routes.filter_map(|route| UsedCall::new(plan, recording, route)).collect();
-    let mut notices = Vec::new();
-    let mut add = |name: &str, text: &str| notices.push(format!("Model limit at {name}: {text}."));
-    for (applies, text) in CALL_LIMITS {
-        if let Some(call) = calls.iter().find(|call| applies(call)) {
-            add(call.name, text);
+/// The limits that a run meets, at every call and node: the first of each kind, and then the others that may flatter a result.
+pub(super) struct ModelLimits {
+    notices: Vec<String>,
+    biases: Vec<(Bias, String)>,
+}
+
+impl Derived for ModelLimits {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
+        let (plan, recording) = (facts.plan, facts.recording);
+        let topology = &plan.shape.topology;
+        let routes = 0..topology.routes.len();
+        let calls: Vec<_> = routes.filter_map(|it| UsedCall::new(plan, recording, it)).collect();
+        let mut limits = Self { notices: Vec::new(), biases: Vec::new() };
+        for (applies, text, bias) in CALL_LIMITS {
+            limits.add(text, calls.iter().filter(|it| applies(it)).map(|it| (it.name, bias(it))));
+        }
+        for (applies, text, bias) in NODE_LIMITS {
+            let node = (0..topology.nodes.len()).find(|node| applies(plan, recording, *node));
+            limits.add(text, node.map(|node| (topology.nodes[node].name.as_str(), bias)));
+        }
+        limits
+    }
+}
+
+impl ModelLimits {
+    fn add<'a>(&mut self, text: &str, places: impl IntoIterator<Item = (&'a str, Bias)>) {
+        for (index, (name, bias)) in places.into_iter().enumerate() {
+            let notice = format!("Model limit at {name}: {text}.");
+            self.notices.extend((index == 0).then(|| notice.clone()));
+            self.biases.push((bias, notice));
         }
     }
-    for (applies, text) in NODE_LIMITS {
-        if let Some(node) = (0..topology.nodes.len()).find(|node| applies(plan, recording, *node)) {
-            add(&topology.nodes[node].name, text);
-        }
+
+    pub(super) fn notices(facts: &EvaluationContext<'_>) -> Vec<String> {
+        facts.get::<Self>().notices.clone()
     }
-    notices
+
+    /// The warning of the first limit without which a real system could miss an SLO. A lab lists its own simplifications.
+    pub(super) fn doubt(facts: &EvaluationContext<'_>, goal: &Slo) -> Option<Caveat> {
+        custom_document(facts.plan)?;
+        let limits = facts.get::<Self>();
+        let (_, text) = limits.biases.iter().find(|(bias, _)| bias.could_break(facts, goal))?;
+        Some(CaveatCode::ModelLimit.with(text.clone()))
+    }
 }
 
 /// A call that the run has used, with the conditions on its stream links.
@@ -260,6 +323,8 @@ struct UsedCall<'a> {
     name: &'a str,
     settings: &'a RouteSettings,
     is_lossy: bool,
+    /// The highest packet loss rate.
+    loss: f64,
     has_long_round_trip: bool,
     /// The initial mean round-trip time of its fastest link, in seconds; 0 for datagrams.
     round_trip: f64,
@@ -289,7 +354,9 @@ impl<'a> UsedCall<'a> {
                 .iter()
                 .any(|settings| profiles.iter().any(|profile| test(&settings.profiles[*profile])))
         };
-        let mut is_lossy = any_link(|link| link.loss > 0.0);
+        let all_profiles =
+            plan.settings.iter().flat_map(|it| profiles.iter().map(|at| &it.profiles[*at]));
+        let mut loss = all_profiles.map(|link| link.loss).fold(0.0, f64::max);
         let mut is_silenced = false;
         for fault in
             plan.faults.iter().filter(|fault| fault.from < recording.end && fault.does_something())
@@ -304,7 +371,7 @@ impl<'a> UsedCall<'a> {
                         .any(|process| shape.processes[*process as usize].node == route.to)
             };
             match fault.effect {
-                Some(Effect::Loss { .. }) => is_lossy = is_lossy || affects_call(),
+                Some(Effect::Loss { share, .. }) if affects_call() => loss = loss.max(share),
                 Some(Effect::Cut | Effect::HostDown) if plan.settings[0].routes[index].has_pool => {
                     is_silenced = is_silenced || affects_call();
                 }
@@ -318,8 +385,9 @@ impl<'a> UsedCall<'a> {
             round_trip: shortest_round_trip(plan, &profiles),
             name: &shape.topology.routes[index].name,
             settings: &plan.settings[0].routes[index],
-            is_lossy: is_lossy && any_link(|link| link.stream),
-            has_long_round_trip: is_lossy && any_link(has_long_round_trip),
+            is_lossy: loss > 0.0 && any_link(|link| link.stream),
+            loss,
+            has_long_round_trip: loss > 0.0 && any_link(has_long_round_trip),
             is_silenced,
         })
     }

@@ -66,9 +66,9 @@ declare! {
         /// Number of backup instances, taken from the end of the callee's instance list. A backup instance gets requests only when
         /// every regular instance is ejected, unhealthy or excluded by `retry.host`.
         backups: u32 = 0, in 0.0..=1000.0, @fixed;
-        /// Size of one request in bytes, which determines its transfer time on a link with limited bandwidth.
+        /// Size of one request in bytes, which determines its transfer time under limited bandwidth, and on a multiplexed connection that loses packets.
         request_size: Bytes = Bytes(1000), in 0.0..=1e9;
-        /// Size of one response in bytes, which determines its transfer time on a link with limited bandwidth.
+        /// Size of one response in bytes, which determines its transfer time under limited bandwidth, and on a multiplexed connection that loses packets.
         response_size: Bytes = Bytes(1000), in 0.0..=1e9;
         /// What the call is for, such as `check stock`. The diagram writes it on the call's wire. It changes no result.
         label: Option<String> = None, @fixed;

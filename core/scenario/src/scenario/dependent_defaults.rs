@@ -4,7 +4,7 @@
 //! | omitted key | value | if |
 //! |---|---|---|
 //! | `threads` | no limit | the node is `external` |
-//! | `partitions` | the subscriber's threads | the topic is a queue |
+//! | `partitions` | no limit | the topic is a queue |
 //! | `zone`, `zones` | the zone `a` of a region | the scenario names only that region |
 //! | `operation`, `mix.reads` | write | a read would reach an orchestrator |
 

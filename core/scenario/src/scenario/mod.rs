@@ -114,6 +114,9 @@ pub const DEFAULT_ZONE: &str = "home/a";
 /// The version of the scenario format that this engine writes.
 pub const VERSION: u32 = 1;
 
+/// The title of a scenario that has none.
+pub const UNTITLED: &str = "Untitled";
+
 declare! {
     @without_field_impl
     /// A system with its workload, faults and SLOs.
@@ -125,7 +128,7 @@ declare! {
         /// The category under which the lab gallery lists this scenario.
         family: String = "own".to_owned(), @fixed;
         /// Title of the scenario.
-        title: String = "Untitled".to_owned();
+        title: String = UNTITLED.to_owned();
         /// Simulated duration of the run.
         duration: Span = Span::from_millis(30_000), in 0.001..=86400.0, @fixed;
         /// Warm-up period: requests made during this initial part of the run are excluded from the metrics. By default it lasts until every

@@ -22,7 +22,7 @@ pub use mode::{ReplicaWork, StoreMode};
 pub(crate) use quorum::limits::{needs_hash_ring, reads_every_replica, returns_without_hints};
 pub(crate) use quorum::variants::unused_read_routing;
 pub(crate) use raft::variants::{
-    fails_over_as_in_paper, has_disk_stall, has_random_leader_region, reads_before_heartbeat,
+    fails_over_as_in_paper, has_random_leader_region, reads_before_heartbeat,
 };
 // Durability and idempotency keys are the same in a database, whatever its replication mode.
 pub(crate) use single::keys::Deduplicator;

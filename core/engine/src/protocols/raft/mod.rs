@@ -79,6 +79,7 @@ impl Protocol for RaftReplica {
 
     // A backward step of the wall clock must not extend a leader lease.
     const USES_MONOTONIC_CLOCK: bool = true;
+    const BLOCKS_ON_DISK: bool = true;
 
     fn recover(&mut self, incarnation: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>) {
         self.forwarder = Forwarder::new(self.settings.forwarding);

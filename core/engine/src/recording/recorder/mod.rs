@@ -7,6 +7,7 @@ use netsplit_base::time::{Instant, Span};
 
 use super::entry::{Entry, TraceEvent};
 use super::exhaustion::ExhaustionTracker;
+use super::gauges::Gauge;
 use super::memory::{ENTRY_BYTES, OPERATION_BYTES};
 use super::series::{BinCursor, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
 use super::unsampled::SampledRequests;
@@ -270,7 +271,14 @@ impl Recorder {
         if self.keeps_all() || matches!(what, Observed::Deployment(_)) {
             let observation = Observation { at, process, what };
             self.recording.observations.push(observation);
+        } else if let Observed::Applied { index } = what {
+            self.set_gauge(at, process, Gauge::Position, index.into());
         }
+    }
+
+    fn set_gauge(&mut self, at: Instant, process: u32, gauge: Gauge, value: u64) {
+        let bin = (at.0 / self.recording.bin.0) as usize;
+        self.recording.gauges.set(process, gauge, bin, value);
     }
 
     /// Allocates the next sequence number for a circuit breaker event.
@@ -307,6 +315,16 @@ impl Recorder {
     pub(crate) fn report(&mut self, now: Instant, process: u32, parts: &[(ReportName, u64)]) {
         let min_interval = self.load_gap;
         for (name, value) in parts.iter().copied() {
+            match name {
+                _ if self.keeps_all() => {}
+                ReportName::Backlog => self.set_gauge(now, process, Gauge::Backlog, value),
+                ReportName::Seen => self.set_gauge(now, process, Gauge::Position, value),
+                // Only an event store has both.
+                ReportName::LogLength if parts.iter().any(|it| it.0 == ReportName::ToReplay) => {
+                    self.set_gauge(now, process, Gauge::Position, value);
+                }
+                _ => {}
+            }
             let last_report = &mut self.last_reports[process as usize][name as usize];
             if last_report.is_some_and(|(last_traced, last_value)| {
                 last_value == value || now - last_traced < min_interval

@@ -248,6 +248,9 @@ impl Simulation {
 
     /// Times out an attempt, unless it has already ended.
     pub(super) fn time_out_attempt(&mut self, id: CallId, attempt: u16) {
+        if self.postpone_timeout(id, attempt) {
+            return;
+        }
         if let Some(call) = self.calls.get(id)
             && self.propagates_cancellation(call.route)
             && let Some(&attempt) = call.in_flight.get(attempt)
@@ -359,6 +362,9 @@ impl Simulation {
     #[inline(always)]
     fn remove_call(&mut self, id: CallId, outcome: Outcome) -> Option<Call> {
         let call = self.calls.remove(id)?;
+        if !self.calls.extended_lookups.is_empty() {
+            self.calls.extended_lookups.remove(&id);
+        }
         // A sampled run does not count duplicate writes. It needs the lineage only for saga steps and for the random failures of events.
         if self.calls.may_repeat()
             && (self.recorder.keeps_all()

@@ -3,7 +3,7 @@
 use netsplit_base::time::Span;
 
 use crate::packet::CallId;
-use crate::simulation::event::{Event, RouteTimers, TimerOwner};
+use crate::simulation::event::{AttemptTimer, Event, RouteTimers, TimerOwner};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::attempt_timers::Timer;
 
@@ -34,6 +34,22 @@ impl Simulation {
             self.queue.schedule_reserved(at, sequence, TimerOwner::Attempts(list).into());
         }
         timers.push_back(Timer { expires_at: at, sequence, call, attempt });
+    }
+
+    /// Restarts the timeout of a cache lookup that waits for another request's load. The call's deadline still ends the wait.
+    pub(super) fn postpone_timeout(&mut self, id: CallId, attempt: u16) -> bool {
+        let extension = self.calls.extended_lookups.remove(&id).zip(self.calls.get(id));
+        let Some((until, call)) = extension else {
+            return false;
+        };
+        let (process, timeout) = (call.process, self.settings.routes[call.route as usize].timeout);
+        let wait = timeout.map(|timeout| (until + timeout).since(self.now));
+        let wait = call.deadline.limit(self.local_now(process), wait).unwrap_or_default();
+        if wait > Span::ZERO {
+            let event = AttemptTimer::Timeout.expiry_event(id, attempt);
+            self.schedule_on_local_clock(process, wait, event);
+        }
+        wait > Span::ZERO
     }
 
     /// Removes the first timer of a list and returns its event. Schedules the next timer whose call is still in flight.

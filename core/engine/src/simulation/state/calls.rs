@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use netsplit_base::collections::{SortedMap, UnorderedMap};
 use netsplit_base::random::RandomKey;
+use netsplit_base::time::Instant;
 use netsplit_machines::transactions::two_phase;
 use slotmap::{SecondaryMap, SlotMap};
 
@@ -43,6 +44,8 @@ pub(crate) struct Calls {
     pub(crate) timed_out: UnorderedMap<CallId, u16>,
     /// The connections that each task holds between its calls, with their routes. A crash leaves stale entries, which are never read.
     pub(crate) held_connections: SecondaryMap<TaskId, Vec<(u16, Permits)>>,
+    /// The cache lookups that wait for another request's load, each with the end of that load's lease.
+    pub(crate) extended_lookups: SortedMap<CallId, Instant>,
     pub(crate) write_ordinals: WriteOrdinals,
     /// The accesses of the two-phase commit branches that have not ended, by branch and node.
     pub(crate) open_branches: SortedMap<(two_phase::BranchId, u16), AccessId>,
@@ -62,6 +65,7 @@ impl Calls {
             by_process: ProcessIndex::new(plan),
             cancellable: SortedMap::new(),
             held_connections: SecondaryMap::new(),
+            extended_lookups: SortedMap::new(),
             write_ordinals: WriteOrdinals::new(plan),
             open_branches: SortedMap::new(),
             has_async_steps: programs.flat_map(Program::used_ops).any(|(op, usage)| {

@@ -54,6 +54,8 @@ pub(crate) struct DriverState {
     pub(crate) life: u32,
     /// Number of syncs so far, across restarts.
     pub(crate) sync_count: u64,
+    /// The end of the latest sync that took abnormally long.
+    pub(crate) stalled_until: Instant,
     /// Number of work items in progress that hold no thread.
     pub(crate) active_work_items: u32,
     /// The number of records on the process's disk.
@@ -70,6 +72,7 @@ impl DriverState {
             driver: Some(machine.driver(process.replica, replica_count)),
             life: 0,
             sync_count: 0,
+            stalled_until: Instant::ZERO,
             active_work_items: 0,
             disk_records: 0,
         })

@@ -5,6 +5,7 @@ use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 use super::*;
 
 const SETTINGS: SubscriptionSettings = SubscriptionSettings {
+    visibility_timeout: None,
     order: DeliveryOrder::ByKey,
     parallel: 2,
     commits_first: false,

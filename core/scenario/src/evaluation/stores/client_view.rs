@@ -23,6 +23,8 @@ pub(in crate::evaluation) struct ClientView {
     pub(super) operations: Vec<StoreCall>,
     /// The writes of successful requests that no node has acknowledged.
     pub(super) undelivered: Vec<StoreCall>,
+    /// The writes that a fallback has skipped, of requests that stored something else. They may be optional.
+    pub(super) skipped: Vec<StoreCall>,
     pub(super) spaces: KeySpaces,
     /// True if a response came from a store that replaces several stores at once.
     pub(super) has_ambiguous_reads: bool,
@@ -35,9 +37,10 @@ impl Derived for ClientView {
         let mut builder = Builder::new(facts);
         let requests = (0..).zip(&facts.recording.operations);
         let mut writes = Vec::new();
-        let mut undelivered = Vec::new();
+        let (mut undelivered, mut skipped) = (Vec::new(), Vec::new());
         for (request, record) in requests.clone() {
             builder.add_writes(request, record, &mut writes, &mut undelivered);
+            builder.add_skipped_writes(request, record, &mut undelivered, &mut skipped);
         }
         let mut reads = Vec::new();
         for (request, record) in requests.filter(|(_, record)| !record.kind.mutates()) {
@@ -58,6 +61,7 @@ impl Derived for ClientView {
         Self {
             operations,
             undelivered,
+            skipped,
             spaces: builder.spaces,
             has_ambiguous_reads,
             has_omitted_reads,
@@ -220,6 +224,34 @@ impl<'a> Builder<'a> {
         for last in last_writes {
             self.supersede(&last);
         }
+    }
+
+    /// Finds the writes that a fallback has replaced with a default response. If the request stored nothing at all, they are undelivered.
+    fn add_skipped_writes(
+        &self,
+        request: u32,
+        record: &ClientRequest,
+        undelivered: &mut Vec<StoreCall>,
+        skipped: &mut Vec<StoreCall>,
+    ) {
+        if !is_served(record) || record.is_full() || !record.kind.mutates() {
+            return;
+        }
+        let is_decided = |call: &&StoreCall| {
+            is_acknowledged_write(call)
+                || matches!(call.outcome, Some(Outcome::Conflict | Outcome::Declined))
+        };
+        let calls = self.calls_of(request).iter().filter(|call| !self.is_aside(call));
+        let stored: Vec<_> =
+            calls.filter(is_decided).map(|call| self.spaces.space_of(call.store)).collect();
+        let declared = self.spaces.written[&source_of(self.facts, request, record)].iter();
+        let expected: SortedSet<_> = declared
+            .filter(|(_, written)| **written == Written::IfComplete)
+            .map(|(node, _)| self.spaces.space_of(*node))
+            .collect();
+        let missing = expected.iter().filter(|space| !stored.contains(space));
+        let list = if stored.is_empty() { undelivered } else { skipped };
+        list.extend(missing.map(|space| as_write(request, record, *space)));
     }
 
     /// Notes the values that `last` has overwritten, unless a retry may have written them again.

@@ -30,6 +30,8 @@ use netsplit_engine::observer::{
 };
 use netsplit_engine::plan::Plan;
 
+use crate::stores::multi_leader;
+
 use answers::ClientReads;
 use freshness::Ages;
 use staleness::StoreReads;
@@ -69,7 +71,7 @@ const VERDICTS: [VerdictDefinition; 8] = [
     bounded::BOUNDED_STALENESS,
 ];
 
-const METRICS: [MetricDefinition; 7] = [
+const METRICS: [MetricDefinition; 8] = [
     MetricDefinition {
         id: "stale_reads",
         name: "Stale reads",
@@ -141,6 +143,24 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_stores,
         measure: freshness::time_to_visibility,
         note: freshness::resolution_note,
+    },
+    MetricDefinition {
+        id: "updates_lost",
+        name: "Lost updates",
+        unit: Unit::Count,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
+        line: None,
+        text: "Number of lost updates over the whole run: counter increments and set additions that a merge of replicas has dropped, and writes that overwrote a value which had changed since their request read it.",
+        applies: |plan| {
+            multi_leader::has_counters_or_sets(plan)
+                || plan.wants("updates_lost") && has_stores(plan)
+        },
+        measure: |facts| {
+            let overwritten = facts.get::<races::Races>().blind_writes.len();
+            Some((multi_leader::merged_away_count(facts) + overwritten) as f64)
+        },
+        note: no_note,
     },
     MetricDefinition {
         id: "store_peak",

@@ -101,7 +101,7 @@ pub(super) fn with_stale_responses(
 #[derive(Default)]
 pub(in crate::evaluation) struct UnstoredWrites {
     pub(in crate::evaluation) lost: Vec<Loss>,
-    /// The number of writes that a store may have applied without a response.
+    /// The number of writes that a store may have applied without a response, or that a fallback skipped beside other writes.
     pub(in crate::evaluation) unconfirmed: usize,
 }
 
@@ -116,9 +116,11 @@ impl Derived for UnstoredWrites {
             .filter(|call| call.kind.mutates() && may_have_arrived(facts, call))
             .map(|call| (call.request, view.spaces.space_of(call.store)))
             .collect();
-        let overdue = view.undelivered.iter().filter(|write| {
+        let is_overdue = |write: &&StoreCall| {
             write.completed + IN_TRANSIT < facts.recording.end && !is_pending(write.request)
-        });
+        };
+        let overdue = view.undelivered.iter().filter(is_overdue);
+        let skipped_count = view.skipped.iter().filter(is_overdue).count();
         let (unconfirmed, lost): (Vec<&StoreCall>, Vec<_>) =
             overdue.partition(|write| unanswered.contains(&(write.request, write.store)));
         let loss = |write: &StoreCall| Loss {
@@ -127,7 +129,10 @@ impl Derived for UnstoredWrites {
             key: write.key,
             value: write.value,
         };
-        Self { lost: lost.into_iter().map(loss).collect(), unconfirmed: unconfirmed.len() }
+        Self {
+            lost: lost.into_iter().map(loss).collect(),
+            unconfirmed: unconfirmed.len() + skipped_count,
+        }
     }
 }
 

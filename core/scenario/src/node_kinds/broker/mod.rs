@@ -7,7 +7,7 @@
 //! ```
 //!
 //! A delivery is an ordinary request to the subscriber, made by a background program of the broker, so concurrency limits, call policies,
-//! links and faults apply to it. The response is the acknowledgement, and the call's timeout is the visibility timeout.
+//! links and faults apply to it. The response is the acknowledgement. The consumers of a queue pull, see [`consumers`].
 //!
 //! A subscriber's processes may form a consumer group. Each member then sends heartbeats to the broker, as it would to a registry, and an event goes
 //! only to the owner of its partition.
@@ -15,6 +15,7 @@
 //! A broker with several processes replicates its log ([`netsplit_machines::replication::in_sync`]). Only the leader accepts and delivers events.
 
 mod ages;
+mod consumers;
 mod driver;
 mod log;
 pub(crate) mod loops;
@@ -56,6 +57,14 @@ pub(crate) fn delivers_to_group(node: &netsplit_engine::plan::NodeSettings, rout
         subscriptions.any(|subscription| {
             usize::from(subscription.route) == route && subscription.group.is_some()
         })
+    })
+}
+
+/// True if a broker delivers some topic at least once on this route.
+pub(crate) fn redelivers(node: &netsplit_engine::plan::NodeSettings, route: usize) -> bool {
+    node.machine_as::<plan::Settings>().is_some_and(|broker| {
+        let mut subscriptions = broker.subscriptions.iter();
+        subscriptions.any(|it| usize::from(it.route) == route && !it.settings.commits_first)
     })
 }
 

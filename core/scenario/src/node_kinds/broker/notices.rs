@@ -3,10 +3,16 @@
 use netsplit_base::params::{Path, counted};
 use netsplit_engine::plan::Notice;
 
-use super::params::{Acknowledge, Broker, Topic};
+use super::params::{Acknowledge, Broker, Delivery, Topic};
 use crate::node_kinds::contract::NodeContext;
 
 impl Broker {
+    /// True if every topic of a subscriber is a queue.
+    pub(crate) fn has_only_queues_for(&self, subscriber: &str) -> bool {
+        let mut topics = self.topics.values().filter(|it| it.to.iter().any(|to| to == subscriber));
+        topics.all(|topic| topic.delivery == Delivery::Queue)
+    }
+
     pub(super) fn topic_notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         let path = path.child("topics");
         let topics = self.topics.iter();

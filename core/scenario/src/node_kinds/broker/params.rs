@@ -75,15 +75,14 @@ choices! {
 }
 
 declare! {
-    /// A topic and its delivery settings. The timeout on the broker's call to a subscriber acts as the visibility timeout.
-    /// Without a timeout, the broker detects a crashed consumer only when the connection breaks.
+    /// A topic and its delivery settings. A delivery fails if the subscriber fails or crashes, or if the broker's call to it times out.
     pub struct Topic {
         /// The services that subscribe to the topic. Each subscriber receives every event, independently of the other subscribers.
         to: Vec<String>, @fixed;
         /// Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue.
         delivery: Delivery = Delivery::Log, @fixed;
         /// Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per
-        /// subscriber, and by default follows the threads of the subscriber's instances instead.
+        /// subscriber, and is unlimited by default.
         parallel: Option<u32> = Some(8), in 1.0..=10_000.0, @fixed;
         /// Delivery guarantee: whether an event is acknowledged before or after it is processed.
         acknowledge: Acknowledge = Acknowledge::After;
@@ -91,6 +90,11 @@ declare! {
         deliveries: Option<u32> = None, in 1.0..=10_000.0;
         /// Time that the broker waits before it redelivers an unacknowledged event.
         pause: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;
+        /// Prefetch count: the jobs of a queue that one instance of a subscriber may hold. By default, it holds one for each thread.
+        prefetch: Option<u32> = None, in 1.0..=1_000_000.0;
+        /// Visibility timeout: the time after its delivery at which an unacknowledged job returns to its queue, even if a consumer still
+        /// works on it. Without it, a job returns only when its delivery has failed, after the redelivery delay.
+        visibility_timeout: Option<Span> = None, in 0.001..=43_200.0, @fixed;
         /// Retention period: the age at which the broker deletes an event, even if it was never consumed. Unlimited if omitted.
         retention: Option<Span> = None, in 0.001..=31_536_000.0, @fixed;
         /// Consumer group: each partition is assigned to one instance of the subscriber. To join the consumer group, the subscribing

@@ -8,7 +8,7 @@ use netsplit_base::topology::Auxiliaries;
 use netsplit_base::topology::Subtitle;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::packet::Request;
-use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program, Shape};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::{MessageKind, RequestKind, Verb};
 use netsplit_machines::events::{DeliveryOrder, Rebalance, SubscriptionSettings};
 use netsplit_machines::replication::in_sync::{self, InSyncSettings};
@@ -46,9 +46,8 @@ pub(super) struct SubscriptionPlan {
     /// The route to the subscriber.
     pub(super) route: u16,
     pub(super) settings: SubscriptionSettings,
-    /// True for a queue that keeps as many events in flight as the subscriber has threads. `settings.parallel` is then the limit with
-    /// every instance that the subscriber can have.
-    pub(super) follows_threads: bool,
+    /// The jobs of a queue that one instance may hold; its threads if `None`.
+    pub(super) prefetch: Option<u32>,
     /// The retention period; unlimited if `None`.
     pub(super) retention: Option<Span>,
     /// The subscriber's consumer group, if it has one.
@@ -148,22 +147,19 @@ impl Replicated {
 }
 
 impl Topic {
-    /// The most events that the subscriber on this route can process at once.
-    fn subscriber_threads(route: u16, shape: &Shape) -> u32 {
-        let node = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)];
-        node.concurrency.map_or(u32::MAX, |threads| threads.saturating_mul(node.members()))
-    }
-
-    fn subscription_settings(&self, route: u16, shape: &Shape) -> SubscriptionSettings {
+    fn subscription_settings(&self) -> SubscriptionSettings {
+        let commits_first = self.acknowledge == Acknowledge::Before;
+        let is_timed = self.delivery == Delivery::Queue && !commits_first;
         SubscriptionSettings {
             order: match self.delivery {
                 Delivery::Log => DeliveryOrder::ByKey,
                 Delivery::Queue => DeliveryOrder::Free,
             },
-            parallel: self.parallel.unwrap_or_else(|| Self::subscriber_threads(route, shape)),
-            commits_first: self.acknowledge == Acknowledge::Before,
+            parallel: self.parallel.unwrap_or(u32::MAX),
+            commits_first,
             deliveries: self.deliveries,
             pause: self.pause,
+            visibility_timeout: self.visibility_timeout.filter(|_| is_timed),
         }
     }
 }
@@ -177,8 +173,8 @@ impl Broker {
             let plan = |route| SubscriptionPlan {
                 topic: shape.topic(name),
                 route,
-                settings: topic.subscription_settings(route, shape),
-                follows_threads: topic.parallel.is_none(),
+                settings: topic.subscription_settings(),
+                prefetch: topic.prefetch,
                 retention: topic.retention,
                 group: topic.group.as_ref().map(|group| group.plan(route, resolver)),
             };
@@ -195,6 +191,7 @@ impl NodeKind for Broker {
             calls_later: true,
             is_led: self.replicated.is_some(),
             has_groups: self.topics.values().any(|topic| topic.group.is_some()),
+            has_queues: self.topics.values().any(|topic| topic.delivery == Delivery::Queue),
             refuses_calls: Some("a broker only accepts events; use a `publish` step"),
             ..Capabilities::default()
         }

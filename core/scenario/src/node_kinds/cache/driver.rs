@@ -115,7 +115,10 @@ impl CacheDriver {
                 }
                 run.reply(task, Outcome::Miss, 0);
             }
-            Lookup::Wait => run.park(task),
+            Lookup::Wait => {
+                run.extend_lookup(task, self.settings.cache.lease);
+                run.park(task);
+            }
         }
     }
 

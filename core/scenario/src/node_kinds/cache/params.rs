@@ -35,7 +35,7 @@ node! {
         /// TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times.
         jitter: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for
-        /// the result.
+        /// the result. The timeout of a cache-aside lookup does not end that wait.
         coalesce: bool = false;
         /// Cache lease: how long coalesced requests wait for one request to load a missing value before another request takes over the load.
         lease: Span = Span::from_millis(1_000), in 0.000_1..=3600.0;

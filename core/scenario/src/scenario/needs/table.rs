@@ -42,7 +42,8 @@ const NEEDS_RETRIES: &str = "unless `attempts` is above 1";
 pub(super) static NEEDS: &[(Pattern, &[Prerequisite])] = &[
     (&[CALLS, Any], &[
         (&["weights"], &[Is(Own, "balance", &["weighted"])], "without `balance: weighted`"),
-        (&["request_size", "response_size"], &[Has(Root, "network.bandwidth"), Has(Link, "bandwidth")], "without a `bandwidth` in `network`"),
+        (&["request_size", "response_size"], &[Has(Root, "network.bandwidth"), Has(Link, "bandwidth"), Has(Root, "network.loss"), Has(Link, "loss"),
+            Has(Root, "global.loss"), Is(Root, "faults.*.fault", &["loss"])], "without a `bandwidth` in `network`, or packet loss"),
     ]),
     (&[CALLS, Any, At("retry")], &[
         (&["backoff", "backoff_on", "base", "cap", "factor", "jitter", "budget", "active", "after_reset", "redispatch", "retry_after", "wait_for_deadline"],
@@ -103,6 +104,11 @@ pub(super) static NEEDS: &[(Pattern, &[Prerequisite])] = &[
         (&["key_size"], &[Has(Own, "bandwidth")], "without `bandwidth`"),
     ]),
     (&[NODES, Any, When("kind", &["broker"])], &[(&["fsync"], &[Is(Own, "keeps", &["disk"])], "with `storage: memory`")]),
+    (&[NODES, Any, At("topics"), Any], &[
+        (&["prefetch", "visibility_timeout"], &[Is(Own, "delivery", &["queue"])], "without `delivery: queue`"),
+        (&["visibility_timeout", "deliveries", "pause"], &[Is(Own, "acknowledge", &["after"])], "with at-most-once delivery"),
+        (&["pause"], &[Lacks(Own, "visibility_timeout")], "beside `visibility_timeout`, which replaces it"),
+    ]),
     (&[NODES, Any, At("replicated")], &[(&["minimum"], &[Is(Own, "acknowledge", &["all"])], "without `acknowledge: all`")]),
     (&[NODES, Any, When("kind", &["locks"])], &[(&["fsync"], &[SEVERAL_REPLICAS], "with one replica, which keeps its locks in memory")]),
     (&[NODES, Any, When("kind", &["orchestrator"])], &[

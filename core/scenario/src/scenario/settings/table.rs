@@ -300,6 +300,8 @@ pub(super) const SETTINGS: &[Setting] = &[
     policy("nodes.*.shutdown.grace", "shutdown grace period", Margin),
     policy("nodes.*.topics.*.deliveries", "delivery limit", Allowance).usually(2.0, 10.0),
     policy("nodes.*.topics.*.pause", "redelivery delay", Free),
+    policy("nodes.*.topics.*.prefetch", "prefetch count", Free),
+    policy("nodes.*.topics.*.visibility_timeout", "visibility timeout", Expiry),
     policy("nodes.*.topics.*.group", "consumer group", Free),
     policy("nodes.*.topics.*.group.max_poll_interval", "longest poll interval", Expiry),
     policy("nodes.*.topics.*.group.rebalance", "rebalancing protocol", Free),

@@ -3,6 +3,8 @@
 pub(super) mod observer;
 pub mod params;
 
+pub(crate) use observer::{has_counters_or_sets, merged_away_count};
+
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path, join_names};

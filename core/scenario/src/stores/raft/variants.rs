@@ -5,7 +5,6 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::RaftSettings;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::recording::disk_stalls::longest_disk_stall;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, Verb};
 use netsplit_engine::write_values::first_value;
 use netsplit_machines::consensus::raft::ReadMode;
@@ -65,11 +64,4 @@ pub(crate) fn has_random_leader_region(plan: &Plan, _: &Recording, node: usize) 
     let store = &topology.nodes[node];
     raft_settings(plan, node).is_some_and(|settings| settings.first_leader.is_none())
         && store.processes().any(|process| region(process) != region(store.first))
-}
-
-/// True if an fsync has outlasted the election timeout.
-pub(crate) fn has_disk_stall(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    raft_settings(plan, node).is_some_and(|RaftSettings { parameters, .. }| {
-        longest_disk_stall(recording, node) > parameters.election_min
-    })
 }

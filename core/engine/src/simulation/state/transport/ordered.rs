@@ -107,7 +107,7 @@ impl Transport {
         if self.is_replication_partitioned(stream, path) {
             return self.drop_packet(packet, out);
         }
-        self.streams.enqueue(stream, packet);
+        self.streams.enqueue(stream, packet, message_size(&self.shape, path.settings, packet.link));
         self.send_ready(stream, path, &mut out);
     }
 

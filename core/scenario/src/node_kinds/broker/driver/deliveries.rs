@@ -5,13 +5,14 @@ use netsplit_engine::driver::{Driver, Runtime, TaskId};
 use netsplit_engine::packet::Request;
 use netsplit_engine::payload::Payload;
 use netsplit_engine::vocabulary::{EventId, HealthChange, Observed, Outcome, RequestKind};
-use netsplit_machines::events::{EventChange, Input, Output};
+use netsplit_machines::events::{End, EventChange, Input, Output};
 
 use super::{
     BrokerDriver, RetainedEvent, TimerPurpose, driver_timer, observe_event, observe_published,
 };
+use crate::node_kinds::broker::consumers::Consumers;
 use crate::node_kinds::broker::log::{Log, LogRecord, PublishedEvent, TransactionalEvents};
-use crate::node_kinds::broker::members::GroupInput;
+use crate::node_kinds::broker::members::{DeliveryId, GroupInput};
 use crate::node_kinds::broker::plan::SubscriptionPlan;
 
 impl BrokerDriver {
@@ -55,13 +56,13 @@ impl BrokerDriver {
         inputs: impl IntoIterator<Item = Input>,
         run: &mut dyn Runtime,
     ) {
-        let SubscriptionPlan { route, follows_threads, .. } = self.settings.subscriptions[index];
-        if follows_threads {
-            let threads = run.callee_threads(route);
-            self.subscriptions[index].set_max_in_flight(threads.unwrap_or(u32::MAX));
-        }
+        let is_stale = self.consumers.get(&index).is_some_and(Consumers::is_stale);
+        let failures = if is_stale { self.update_consumers(index, run) } else { Vec::new() };
+        // A queue delivers only after its other inputs, so that it never spends an outdated credit.
+        let room = self.consumers.get(&index).map(Consumers::room);
+        let [withdrawal, credit] = [room.and(Some(0)), room].map(|it| it.map(Input::Credit));
         let mut outputs = Vec::new();
-        for input in inputs {
+        for input in withdrawal.into_iter().chain(failures).chain(inputs).chain(credit) {
             self.subscriptions[index].step(input, &mut outputs);
         }
         for output in outputs {
@@ -69,6 +70,19 @@ impl BrokerDriver {
         }
         self.log.begin_sync(run);
         self.report_backlog(run);
+    }
+
+    /// Looks at the consumers of a queue. Returns the failures of the deliveries that a restarted instance held.
+    pub(super) fn update_consumers(&mut self, index: usize, run: &dyn Runtime) -> Vec<Input> {
+        let SubscriptionPlan { route, prefetch, .. } = self.settings.subscriptions[index];
+        let consumers = self.consumers.get_mut(&index);
+        let orphans = consumers.map_or_default(|it| it.update(&run.callees(route), prefetch));
+        let failure = |(event, delivery): DeliveryId| Input::Ended {
+            event,
+            delivery: delivery.into(),
+            end: End::Failed,
+        };
+        orphans.into_iter().map(failure).collect()
     }
 
     fn execute_output(&mut self, index: usize, output: Output, run: &mut dyn Runtime) {
@@ -107,6 +121,13 @@ impl BrokerDriver {
         };
         run.start(index as u16, &request.retagged());
         let delivery_id = (event.event_id().number(), request.attempt);
+        if let Some(consumers) = self.consumers.get_mut(&index) {
+            consumers.assign(delivery_id, run.balance(route, &request, &consumers.full()));
+        }
+        if let Some(timeout) = self.settings.subscriptions[index].settings.visibility_timeout {
+            let generation = self.register_timer(TimerPurpose::Visibility(index, delivery_id));
+            run.wake_after(timeout, driver_timer(generation));
+        }
         if let Some(group) = self.groups.get_mut(&index)
             && let Some(interval) =
                 group.begin_delivery(delivery_id, self.subscriptions[index].lane(event.key))

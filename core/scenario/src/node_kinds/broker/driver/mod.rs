@@ -12,9 +12,10 @@ use netsplit_engine::packet::{CallId, Packet, Request};
 use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{EventId, Observed, Outcome, ReportName, RequestKind, Verb};
 use netsplit_machines::detection::TimerId;
-use netsplit_machines::events::{End, EventChange, Input, Subscription};
+use netsplit_machines::events::{DeliveryOrder, End, EventChange, Input, Subscription};
 
 use super::ages::RetentionTracker;
+use super::consumers::Consumers;
 use super::log::{self, Log, PublishedEvent};
 use super::members::{DeliveryId, GroupInput, GroupMembership};
 use super::plan::{Settings, SubscriptionPlan};
@@ -25,6 +26,8 @@ pub(super) struct BrokerDriver {
     subscriptions: Vec<Subscription>,
     /// The consumer group of each subscription that has one.
     groups: SortedMap<usize, GroupMembership>,
+    /// The consumers of each subscription to a queue.
+    consumers: SortedMap<usize, Consumers>,
     /// The index range of each topic's subscriptions.
     subscriptions_by_topic: SortedMap<RequestKind, Range<usize>>,
     /// Events by number, as long as any subscription needs them.
@@ -51,6 +54,8 @@ const DRIVER_TIMER: u32 = 3;
 enum TimerPurpose {
     /// The redelivery delay of an event has passed.
     Redelivery(usize, u32),
+    /// The visibility timeout of a delivery has passed.
+    Visibility(usize, DeliveryId),
     /// A consumer's session may have timed out.
     SessionTimeout(usize, TimerId),
     /// The poll interval of a delivery is over.
@@ -80,6 +85,7 @@ impl BrokerDriver {
         Self {
             subscriptions: new_subscriptions(&settings.subscriptions),
             groups: new_consumer_groups(&settings.subscriptions),
+            consumers: new_consumers(&settings.subscriptions),
             retention: RetentionTracker::new(&settings.subscriptions),
             log: Log::new(&settings, number),
             settings,
@@ -182,6 +188,13 @@ fn new_subscriptions(plans: &[SubscriptionPlan]) -> Vec<Subscription> {
     settings.map(Subscription::new).collect()
 }
 
+/// Creates the consumers of the queues, keyed by subscription index.
+fn new_consumers(plans: &[SubscriptionPlan]) -> SortedMap<usize, Consumers> {
+    let queues =
+        (0..plans.len()).filter(|index| plans[*index].settings.order == DeliveryOrder::Free);
+    queues.map(|index| (index, Consumers::default())).collect()
+}
+
 /// Creates the consumer groups, keyed by subscription index.
 fn new_consumer_groups(plans: &[SubscriptionPlan]) -> SortedMap<usize, GroupMembership> {
     let indexed_plans = plans.iter().enumerate();
@@ -245,9 +258,12 @@ impl Driver for BrokerDriver {
         if let Some(group) = self.groups.get_mut(&subscription_index) {
             group.end_delivery((number, event.attempt));
         }
+        if let Some(consumers) = self.consumers.get_mut(&subscription_index) {
+            consumers.release((number, event.attempt), outcome);
+        }
         // Discard the output events of a delivery that the broker has abandoned.
         if end == End::Acknowledged
-            && self.subscriptions[subscription_index].awaits(number, delivery)
+            && self.subscriptions[subscription_index].accepts(number, delivery)
         {
             self.store_transactional_events(subscription_index, event, output_topics, run);
         }
@@ -279,6 +295,10 @@ impl Driver for BrokerDriver {
         match self.timer_purposes.remove(&key.setting) {
             Some(TimerPurpose::Redelivery(index, event)) => {
                 self.step_subscription(index, Input::Waited(event), run);
+            }
+            Some(TimerPurpose::Visibility(index, (event, delivery))) => {
+                let input = Input::TimedOut { event, delivery: delivery.into() };
+                self.step_subscription(index, input, run);
             }
             Some(TimerPurpose::SessionTimeout(index, wake)) => {
                 self.step_group(index, GroupInput::Woken(wake), run);
@@ -347,8 +367,20 @@ impl Driver for BrokerDriver {
 
     fn callee(&self, route: u16, key: u32, value: u32) -> Option<u32> {
         let index = self.subscription_on(route, EventId(value))?;
-        let partition = self.subscriptions[index].lane(key);
-        self.groups.get(&index)?.owner(partition)
+        match self.consumers.get(&index) {
+            Some(consumers) => consumers.holder(EventId(value).number()),
+            None => self.groups.get(&index)?.owner(self.subscriptions[index].lane(key)),
+        }
+    }
+
+    fn callees_changed(&mut self, run: &mut dyn Runtime) {
+        for index in self.consumers.keys().copied().collect::<Vec<_>>() {
+            let failures = self.update_consumers(index, run);
+            if self.subscriptions[index].backlog() > 0 {
+                self.apply_inputs(index, failures, run);
+            }
+        }
+        self.drain_log_events(run);
     }
 
     fn consumer_lag(&self, route: u16) -> Option<u64> {

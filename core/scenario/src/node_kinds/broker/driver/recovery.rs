@@ -8,7 +8,8 @@ use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::{EventChange, Input};
 
 use super::{
-    BrokerDriver, new_consumer_groups, new_subscriptions, observe_event, observe_published,
+    BrokerDriver, new_consumer_groups, new_consumers, new_subscriptions, observe_event,
+    observe_published,
 };
 use crate::node_kinds::broker::log::{Log, LogRecord};
 use crate::node_kinds::broker::members::GroupMembership;
@@ -133,6 +134,7 @@ impl BrokerDriver {
     /// Drops all volatile delivery state.
     pub(super) fn clear_volatile_state(&mut self, run: &mut dyn Runtime) {
         self.subscriptions = new_subscriptions(&self.settings.subscriptions);
+        self.consumers = new_consumers(&self.settings.subscriptions);
         for arrived_at in self.under_way() {
             run.left(arrived_at);
         }

@@ -268,6 +268,8 @@ impl CalledStep<'_> {
             self.transactions.rolled_back(self.facts.plan)
         } else if !self.is_own_effect() {
             Vec::new()
+        } else if self.repeats_action() {
+            vec![Err(UnknownReason::Repeated)]
         } else if let Some(node) = self.possible_lookup() {
             let has_run = self.transactions.executions.commits > 0;
             Vec::from_iter(has_run.then_some(Err(UnknownReason::Undeclared(node))))
@@ -276,6 +278,13 @@ impl CalledStep<'_> {
         } else {
             vec![Ok(self.transactions.executions)]
         }
+    }
+
+    /// True if the compensation has run the named endpoint of the action again.
+    fn repeats_action(&self) -> bool {
+        self.call.action.endpoint != 0
+            && self.call.compensation == Some(self.call.action)
+            && matches!(self.state.effect, Some((Effect::Compensated, _)))
     }
 
     /// The entry of the plain writes to one store; `None` if the step completed by writing elsewhere, as a fallback does.

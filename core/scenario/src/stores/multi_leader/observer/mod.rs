@@ -65,19 +65,7 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
     ..Observer::NONE
 };
 
-const METRICS: [MetricDefinition; 6] = [
-    MetricDefinition {
-        id: "updates_lost",
-        name: "Lost updates",
-        unit: Unit::Count,
-        better: Polarity::Lower,
-        shown: DisplayPriority::First,
-        line: None,
-        text: "Number of counter increments and set additions that were lost in a merge, over the whole run. An update counts as lost if a replica received it but the merged value does not include it.",
-        applies: has_counters_or_sets,
-        measure: |facts| Some(facts.get::<UndoneUpdates>().lost.len() as f64),
-        note: no_note,
-    },
+const METRICS: [MetricDefinition; 5] = [
     MetricDefinition {
         id: "items_back",
         name: "Resurrected items",
@@ -158,7 +146,12 @@ fn has_data_type(plan: &Plan, data: Data) -> bool {
     multi_leader_stores(plan).any(|(_, settings)| settings.data == data)
 }
 
-fn has_counters_or_sets(plan: &Plan) -> bool {
+/// The number of counter increments and set additions that merges have dropped.
+pub(crate) fn merged_away_count(facts: &EvaluationContext<'_>) -> usize {
+    facts.get::<UndoneUpdates>().lost.len()
+}
+
+pub(crate) fn has_counters_or_sets(plan: &Plan) -> bool {
     has_data_type(plan, Data::Counter) || has_data_type(plan, Data::Set)
 }
 

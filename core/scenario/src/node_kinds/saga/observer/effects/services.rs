@@ -146,7 +146,10 @@ impl CalledStep<'_> {
         };
         let is_undone = |handler: &Handler<'_>| {
             if this_step.compensation.contains(handler) {
-                return calls(handler, true) == calls(handler, false);
+                // Beside a handler that nothing calls, a repeated one may be a mistaken undo.
+                let is_suspect = this_step.possible_effects.contains(handler)
+                    && uncalled_handler(self.facts.plan, node).is_some();
+                return calls(handler, true) == calls(handler, false) && !is_suspect;
             }
             let mut undos =
                 this_step.compensation.iter().filter(|undo| !this_step.action.contains(undo));
