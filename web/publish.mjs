@@ -1,7 +1,7 @@
 // Finishes the site at the end of each build; Trunk runs this.
 
 import { createHash } from "node:crypto";
-import { readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { PAGE, TOOLS, contentsOf, copyBinary } from "./binaries.mjs";
 import { bundle, minifyPage } from "./bundle.mjs";
@@ -13,6 +13,14 @@ const site = withoutVerbatimPrefix(process.env.TRUNK_STAGING_DIR);
 const serving = process.env.NETSPLIT_SERVING;
 const program = readdirSync(site).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
 if (!program) throw new Error(`there is no program in ${site}`);
+
+// Trunk hashes the script and the binary separately, but the page finds one by the other's name.
+const hashedScript = readdirSync(site).find((name) => /^netsplit-web-\w+\.js$/.test(name));
+const script = program.replace("_bg.wasm", ".js");
+const page = path.join(site, "index.html");
+renameSync(path.join(site, hashedScript), path.join(site, script));
+writeFileSync(page, readFileSync(page, "utf8").replaceAll(hashedScript, script));
+
 if (process.env.TRUNK_PROFILE === "release") copyBinary(PAGE, site, program.replace("_bg.wasm", ""));
 
 // Without a hash, a new page could load cached tools of an older build. While serving, the tools are built later.

@@ -20,7 +20,7 @@ const ROW_HEIGHT: f64 = 18.0;
 pub struct LegendEntry {
     /// Its text.
     pub label: String,
-    /// The index of its series, and its [`color`]; `None` for a line that is no series.
+    /// The index of its series, and that of its colour; `None` for a line that is no series.
     pub series: Option<(usize, usize)>,
 }
 

@@ -8,7 +8,7 @@
  * @property {string} fragment
  * @property {string} home The folder that contains `labs/`.
  * @property {string} site The target of "Open in Netsplit"; empty for none.
- * @property {boolean} steps
+ * @property {boolean | "lesson"} steps
  * @property {string} [designs] The `designs` of a block, as JSON.
  * @property {string} [attributes] The parameters that come from attributes, separated by spaces.
  * @property {boolean} [inElement]

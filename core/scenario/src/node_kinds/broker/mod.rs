@@ -7,7 +7,7 @@
 //! ```
 //!
 //! A delivery is an ordinary request to the subscriber, made by a background program of the broker, so concurrency limits, call policies,
-//! links and faults apply to it. The response is the acknowledgement. The consumers of a queue pull, see [`consumers`].
+//! links and faults apply to it. The response is the acknowledgement. The consumers of a queue pull.
 //!
 //! A subscriber's processes may form a consumer group. Each member then sends heartbeats to the broker, as it would to a registry, and an event goes
 //! only to the owner of its partition.
