@@ -133,7 +133,7 @@ export class Autosave extends HTMLElement {
   /** The draft of a design that a paste has replaced was the start of that paste. */
   #dropDraft() {
     if (!this.version || this.version.draft === null) return;
-    const restored = nextVersion(this.version, { ...this.version, draft: null }, false);
+    const restored = { ...nextVersion(this.version, { ...this.version, draft: null }, false), savedAt: this.version.savedAt };
     latest.set(this.#key, restored);
     unsaved.set(restored.id, restored);
   }

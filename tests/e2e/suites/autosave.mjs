@@ -99,6 +99,7 @@ export const tests = {
     await page.reload();
     await saved(page);
     await button(page, "Stop comparing").click();
+    await startEditing(page);
     await afterRun(page, () => slider(page, "rate").press("Home"));
     assert.equal(await page.getByText("Reset all settings").count(), 0);
     await afterRun(page, () => button(page, "Undo").click());

@@ -93,8 +93,12 @@ impl Opener {
         let text = Some(text.to_owned());
         // Only a file's name has an extension.
         let stem = name.rsplit_once('.').map_or_default(|(stem, _)| stem.to_owned());
-        let ownership =
-            Ownership { text, name: stem, opens_workspace: self.opens_workspace, version: None };
+        let ownership = Ownership {
+            text,
+            name: stem,
+            opens_workspace: self.opens_workspace,
+            ..Ownership::default()
+        };
         open_own_design(name, json, ownership, &self.dispatch);
     }
 

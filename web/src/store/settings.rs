@@ -205,7 +205,7 @@ impl Settings {
             SettingsMessage::Undo => cause = self.undo(),
             SettingsMessage::Redo => cause = self.redo(),
             SettingsMessage::EndGesture => return None,
-            SettingsMessage::SetOwnership(ownership) => self.set_ownership(ownership),
+            SettingsMessage::SetOwnership(ownership) => cause = self.set_ownership(ownership),
         }
         Some(cause)
     }
@@ -385,7 +385,7 @@ impl Settings {
         self.edit(version, Some(TYPING_GESTURE.to_owned()));
     }
 
-    fn set_ownership(&mut self, ownership: Ownership) {
+    fn set_ownership(&mut self, ownership: Ownership) -> Cause {
         self.versions.current.source = ownership.text.map(SourceText::valid).map(Shared::new);
         self.origin().is_user_design.set(true);
         self.origin().version.replace(ownership.version);
@@ -393,5 +393,8 @@ impl Settings {
         if ownership.opens_workspace {
             self.set_editor(true);
         }
+        let Some(trial) = ownership.trial else { return Cause::Change(None) };
+        self.switch_to(self.mode().trying(trial.activity, trial.overlay));
+        Cause::NewScreen
     }
 }

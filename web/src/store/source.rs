@@ -33,6 +33,8 @@ pub struct Ownership {
     pub name: String,
     /// True to open the design in the workspace.
     pub opens_workspace: bool,
+    /// The trial that a reload has interrupted.
+    pub(crate) trial: Option<super::mode::Trial>,
 }
 
 impl Ownership {

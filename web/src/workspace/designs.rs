@@ -77,8 +77,9 @@ pub(crate) fn use_resume(state: &StateHandle, is_enabled: bool) {
             let is_untouched = state.settings.origin().serial_number == number
                 && !SavedContent::of(&state).is_stored()
                 && !state.edits.is_busy();
-            if let Some(saved) = saved.filter(|_| is_untouched) {
+            if let Some(mut saved) = saved.filter(|_| is_untouched) {
                 let is_already_open = state.settings.authored().json() == saved.scenario.trim_end();
+                saved.ownership.trial = state.settings.mode().trials().next().cloned();
                 saved.open((!is_already_open).then_some(HistoryMode::Replace), &state.dispatcher());
             }
         });
@@ -104,6 +105,7 @@ impl SavedDesign {
                 version: field("id"),
                 name: field("title").unwrap_or_default(),
                 opens_workspace: version["isEditing"] != false,
+                trial: None,
             },
             restore_draft: match field("draft") {
                 Some(draft) => Some(Action::Write(draft.clone(), files::to_json(&draft).await)),

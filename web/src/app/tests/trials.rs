@@ -45,6 +45,7 @@ fn reloaded(state: &Rc<State>) -> Rc<State> {
     let content = stored(state);
     let link = OpenedLink::of(&Link::follow(&address_bar_link(state)).unwrap()).unwrap();
     let mut page = start(&link, Environment::default());
+    let trial = page.settings.mode().trials().next().cloned();
     if content["scenario"] != page.settings.authored().json() {
         let fragment = format!("s1={}", pack(&stored_design(state)));
         let link = Source::link("", &fragment);
@@ -55,6 +56,7 @@ fn reloaded(state: &Rc<State>) -> Rc<State> {
         name: String::new(),
         version: None,
         opens_workspace: state.is_editing(),
+        trial,
     }))
 }
 
