@@ -19,7 +19,7 @@ struct Consumer {
     up_since: Instant,
     /// The jobs that it may hold; 0 while it is disconnected.
     prefetch: u32,
-    /// Its deliveries that have not ended.
+    /// Its deliveries that have not ended, or have failed and await their redelivery.
     held: u32,
     /// Its deliveries that have timed out, and on which it may still work.
     overdue: u32,
@@ -76,6 +76,12 @@ impl Consumers {
     /// The instance that got the latest delivery of an event.
     pub(super) fn holder(&self, event: u32) -> Option<u32> {
         self.holders.range((event, 0)..(event + 1, 0)).last().map(|(_, instance)| *instance)
+    }
+
+    pub(super) fn release_latest(&mut self, event: u32) {
+        if let Some((&delivery, _)) = self.holders.range((event, 0)..(event + 1, 0)).last() {
+            self.release(delivery, Outcome::Error);
+        }
     }
 
     pub(super) fn release(&mut self, delivery: DeliveryId, outcome: Outcome) {

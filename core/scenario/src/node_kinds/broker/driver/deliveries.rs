@@ -85,6 +85,29 @@ impl BrokerDriver {
         orphans.into_iter().map(failure).collect()
     }
 
+    /// True if the consumer that has failed a job holds it until its redelivery.
+    pub(super) fn stays_with_consumer(
+        &self,
+        index: usize,
+        id: DeliveryId,
+        outcome: Outcome,
+    ) -> bool {
+        let settings = self.settings.subscriptions[index].settings;
+        let (event, delivery) = (id.0, u32::from(id.1));
+        !outcome.is_success()
+            && outcome != Outcome::Timeout
+            && !settings.commits_first
+            && settings.visibility_timeout.is_none()
+            && settings.deliveries.is_none_or(|limit| delivery < limit)
+            && self.subscriptions[index].awaits(event, delivery)
+    }
+
+    pub(super) fn release_failed_job(&mut self, index: usize, event: u32) {
+        if let Some(consumers) = self.consumers.get_mut(&index) {
+            consumers.release_latest(event);
+        }
+    }
+
     fn execute_output(&mut self, index: usize, output: Output, run: &mut dyn Runtime) {
         let route = self.settings.subscriptions[index].route;
         match output {
@@ -102,6 +125,7 @@ impl BrokerDriver {
                 self.release_event(event, EventChange::Dropped { to: route }, run);
             }
             Output::Expired(event) => {
+                self.release_failed_job(index, event);
                 self.release_event(event, EventChange::Expired { to: route }, run);
             }
         }

@@ -258,7 +258,9 @@ impl Driver for BrokerDriver {
         if let Some(group) = self.groups.get_mut(&subscription_index) {
             group.end_delivery((number, event.attempt));
         }
-        if let Some(consumers) = self.consumers.get_mut(&subscription_index) {
+        if !self.stays_with_consumer(subscription_index, (number, event.attempt), outcome)
+            && let Some(consumers) = self.consumers.get_mut(&subscription_index)
+        {
             consumers.release((number, event.attempt), outcome);
         }
         // Discard the output events of a delivery that the broker has abandoned.
@@ -294,6 +296,7 @@ impl Driver for BrokerDriver {
         }
         match self.timer_purposes.remove(&key.setting) {
             Some(TimerPurpose::Redelivery(index, event)) => {
+                self.release_failed_job(index, event);
                 self.step_subscription(index, Input::Waited(event), run);
             }
             Some(TimerPurpose::Visibility(index, (event, delivery))) => {
