@@ -851,6 +851,8 @@ export type ScenarioFields<Short> = {
       /** Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a failure window of 0, every success resets the count, so only consecutive failures cause an ejection. Range: 0s to 3600s. Default: `"0s"`. */
       window?: string | Shorthand<Short, 0>;
     } | null;
+    /** How long a request waits for a store that has no primary, as with `serverSelectionTimeoutMS` in MongoDB. The caller looks for one twice a second, and this uses no attempt. Without it, such a request is sent anyway, and fails. Range: 1ms to 3600s. */
+    failover_wait?: string | Shorthand<Short, 0> | null;
     /** Fallback: the response that the caller uses when the call fails or the circuit breaker rejects the call. Default: `"none"`. */
     fallback?: "none" | "static";
     /** Active health checks: the caller probes each instance of the callee periodically and stops sending requests to unhealthy instances. Off if omitted. */
@@ -1708,7 +1710,7 @@ export type ScenarioFields<Short> = {
   nodes: Record<string, {
     /** A client that generates requests. */
     kind: "client";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -1717,6 +1719,8 @@ export type ScenarioFields<Short> = {
       /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
       y: number;
     } | null;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** The client's availability zone, written `region/zone`. If the scenario names only one region, the default is the zone `a` of that region. Default: `"home/a"`. */
     zone?: string | Shorthand<Short, string[]>;
     /** A list of one availability zone, in place of `zone`. */
@@ -1739,7 +1743,7 @@ export type ScenarioFields<Short> = {
     instances?: number;
     /** A load balancer that forwards each request to one instance of its backend. */
     kind: Spellings<Short, "balancer">;
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -1750,6 +1754,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$20"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Number of load balancer replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
     /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`. */
@@ -1968,7 +1974,7 @@ export type ScenarioFields<Short> = {
     instances?: number;
     /** A service that handles requests and may call other nodes. */
     kind: "service";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Liveness probe: a replica that fails this health check is killed and restarted. The first restart after a failed liveness probe is immediate, and later restarts back off exponentially (CrashLoopBackOff). The restart backoff is set under `startup`, and by default doubles from 10 s up to 300 s. Off if omitted. */
     liveness?: {
@@ -2001,6 +2007,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2152,11 +2160,13 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It has no thread limit unless `threads` is set. Default: `false`. */
     external?: boolean;
+    /** The time between two flushes of the writes in memory, as between the snapshots of Redis. A crash loses the writes since the last flush. If omitted, the store flushes all the time. Range: 1ms to 86400s. It has no effect without `durability: memory`. */
+    flush_interval?: string | Shorthand<Short, 0> | null;
     /** Duration of an fsync: the time that the disk takes to make writes durable. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** A key-value store, optionally replicated. */
     kind: "store";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -2167,6 +2177,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2453,7 +2465,7 @@ export type ScenarioFields<Short> = {
     keys?: number;
     /** A shard router that partitions keys across stores and forwards each request to the right shard. */
     kind: "router";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Migration rate: the number of key migrations that the router starts per second during resharding. A `bandwidth` limit can keep resharding below the configured migration rate. Range: 0.1/s to 100000/s. It has no effect unless a `set` fault makes keys move. Default: `"100/s"`. */
     migration_rate?: string | Shorthand<Short, number>;
@@ -2474,6 +2486,8 @@ export type ScenarioFields<Short> = {
     points?: number;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Alias of `range_scans`. */
     range_scan?: string[];
     /** Range scans: request types that read adjacent keys. A range scan queries one shard under range partitioning, and every shard under any other partitioning strategy. */
@@ -2534,7 +2548,7 @@ export type ScenarioFields<Short> = {
     jitter?: string | Shorthand<Short, 0>;
     /** A cache that holds recently used values for a limited time. */
     kind: "cache";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Cache lease: how long coalesced requests wait for one request to load a missing value before another request takes over the load. Range: 100us to 3600s. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without `coalesce`. Default: `"1s"`. */
     lease?: string | Shorthand<Short, 0>;
@@ -2549,6 +2563,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2619,7 +2635,7 @@ export type ScenarioFields<Short> = {
     keeps?: "disk" | "memory";
     /** A message broker that delivers events to subscribers. */
     kind: "broker";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -2630,6 +2646,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2753,7 +2771,7 @@ export type ScenarioFields<Short> = {
     fsync?: string | Shorthand<Short, 0>;
     /** A database table with an optional transactional outbox. */
     kind: "table";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Transactional outbox: each write stores the row and its event in one transaction. Without an outbox, the table publishes no events. */
     outbox?: {
@@ -2790,6 +2808,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -2844,7 +2864,7 @@ export type ScenarioFields<Short> = {
     fsync?: string | Shorthand<Short, 0>;
     /** An event consumer that reserves stock or funds for each order, and releases them if the order fails. */
     kind: "ledger";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -2855,6 +2875,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger publishes no events. */
     publishes?: {
       /** How often the ledger's outbox relay polls for unpublished events and retries failed publishes. Range: 100us to 3600s. Default: `"10ms"`. */
@@ -2954,7 +2976,7 @@ export type ScenarioFields<Short> = {
     external?: boolean;
     /** A rate limiter that other nodes share and call to decide whether to admit a request. */
     kind: "limiter";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** The rate limiting algorithm, such as a token bucket or a sliding window. */
     limit?: {
@@ -3035,6 +3057,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3097,7 +3121,7 @@ export type ScenarioFields<Short> = {
     instances?: number | null;
     /** A saga orchestrator or two-phase commit (2PC) coordinator. */
     kind: "orchestrator";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Saga deadline: the time after which the orchestrator rolls back an unfinished saga by compensation. By default, a saga has no deadline. Range: 1ms to 86400s. */
     limit?: string | Shorthand<Short, 0> | null;
@@ -3120,6 +3144,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** The distributed transaction protocol: a saga, or a variant of two-phase commit (2PC). Default: `"saga"`. */
     protocol?: "saga" | Spellings<Short, "two-phase"> | Spellings<Short, "three-phase"> | Spellings<Short, "cooperative"> | Spellings<Short, "2pc"> | Spellings<Short, "3pc"> | Spellings<Short, "cooperative-2pc">;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
@@ -3200,7 +3226,7 @@ export type ScenarioFields<Short> = {
     fsync?: string | Shorthand<Short, 0>;
     /** A service that holds account balances and takes part in sagas or two-phase commit (2PC). */
     kind: "participant";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -3211,6 +3237,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Percentage of transaction steps that the participant rejects even if the account has enough money. Range: 0% to 100%. Default: `"0%"`. */
     refuse?: string | Shorthand<Short, 0>;
     /** A remote store in which a saga or 2PC participant keeps its log, instead of on its local disk. The participant writes each step, vote and commit to the remote store, and reads them back after a crash. The participant retries a failed call to the remote store after a delay equal to the coordinator's `timeout`. Without a timeout, a call to a remote store whose host has failed waits forever. */
@@ -3274,7 +3302,7 @@ export type ScenarioFields<Short> = {
     isolation?: "read-committed" | "snapshot" | "serializable" | "serializable-snapshot";
     /** A transactional database with integer columns and a configurable isolation level. */
     kind: "database";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Transactional outbox: the database stores an event with every commit, and the primary replica then publishes the event to a broker. Without an outbox, the database publishes no events. */
     outbox?: {
@@ -3311,6 +3339,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3587,7 +3617,7 @@ export type ScenarioFields<Short> = {
     instances?: number;
     /** A distributed lock service. */
     kind: "locks";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Lease duration, measured by the lock service's clock. A lock expires when its lease ends, even if its holder is still running. Range: 1ms to 3600s. Default: `"5s"`. */
     lease?: string | Shorthand<Short, 0>;
@@ -3600,6 +3630,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3652,7 +3684,7 @@ export type ScenarioFields<Short> = {
     fsync?: string | Shorthand<Short, 0>;
     /** An event store that records every change to its entities as an event (event sourcing). */
     kind: "event-store";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -3663,6 +3695,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3735,7 +3769,7 @@ export type ScenarioFields<Short> = {
     keeps?: "disk" | "memory";
     /** A read model that is built from the events of an event store (CQRS). */
     kind: "projection";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -3748,6 +3782,8 @@ export type ScenarioFields<Short> = {
     poll?: string | Shorthand<Short, 0>;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$200"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3846,7 +3882,7 @@ export type ScenarioFields<Short> = {
     interval?: string | Shorthand<Short, 0>;
     /** A group of instances with failure detection and leader election. */
     kind: "cluster";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -3857,6 +3893,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$50"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3907,7 +3945,7 @@ export type ScenarioFields<Short> = {
     external?: boolean;
     /** A service registry that lists instances for service discovery. */
     kind: "registry";
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -3918,6 +3956,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$100"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Queue capacity per instance: the maximum number of requests that wait for a thread. Unbounded if omitted. Range: 0 to 10000000. */
     queue?: number | null;
     /** Alias of `queue`. */
@@ -3964,7 +4004,7 @@ export type ScenarioFields<Short> = {
     instances?: number;
     /** A load balancer that forwards each request to one instance of its backend. */
     kind: Spellings<Short, "load-balancer">;
-    /** The node's label in the architecture diagram. The label defaults to the node's name. */
+    /** The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node. */
     label?: string | null;
     /** Position of the node in the architecture diagram. By default, nodes are laid out automatically. */
     place?: {
@@ -3975,6 +4015,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Monthly price per instance, in dollars. Range: $0 to $1000000. Default: `"$20"`. */
     price?: string | Shorthand<Short, 0>;
+    /** The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults. */
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     /** Number of load balancer replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
     /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`. */
@@ -3983,6 +4025,8 @@ export type ScenarioFields<Short> = {
     zone?: string | Shorthand<Short, string[]>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. If the scenario names only one region, the default is the zone `a` of that region. */
     zones?: string[] | Shorthand<Short, string>;
+  } | {
+    product: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda";
   }>;
   /** SLOs (service level objectives) that the run must meet. */
   objectives?: ({
@@ -4334,6 +4378,7 @@ export type CanonicalScenario = {
       retried_only?: boolean;
       window?: string;
     } | null;
+    failover_wait?: string | null;
     fallback?: "none" | "static";
     health_check?: {
       check?: "tcp" | "http";
@@ -4668,6 +4713,7 @@ export type CanonicalScenario = {
       x: number;
       y: number;
     } | null;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     zone?: string;
   } | {
     connections?: {
@@ -4682,6 +4728,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     replicas?: number;
     to?: Record<string, number>;
     zones?: string[];
@@ -4814,6 +4861,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -4880,6 +4928,7 @@ export type CanonicalScenario = {
       work?: string;
     } | null;
     external?: boolean;
+    flush_interval?: string | null;
     fsync?: string;
     kind: "store";
     label?: string | null;
@@ -4888,6 +4937,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5029,6 +5079,7 @@ export type CanonicalScenario = {
     } | null;
     points?: number;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     replicas?: number;
     shards: string[];
     zone?: string;
@@ -5055,6 +5106,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5089,6 +5141,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5148,6 +5201,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5176,6 +5230,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5258,6 +5313,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5292,6 +5348,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     protocol?: "saga" | "two-phase" | "three-phase" | "cooperative";
     queue?: number | null;
     queueing?: {
@@ -5339,6 +5396,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     refuse?: string;
     store?: string | null;
     work?: string;
@@ -5379,6 +5437,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5516,6 +5575,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5544,6 +5604,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5580,6 +5641,7 @@ export type CanonicalScenario = {
     } | null;
     poll?: string;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5627,6 +5689,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {
@@ -5653,6 +5716,7 @@ export type CanonicalScenario = {
       y: number;
     } | null;
     price?: string;
+    product?: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
     queue?: number | null;
     queueing?: {
       codel?: {

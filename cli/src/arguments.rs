@@ -112,7 +112,7 @@ pub(crate) enum Command {
     Export(Export),
     /// Imports call policies from Envoy, Istio, gRPC, nginx, HAProxy, resilience4j or Polly.
     Import(Import),
-    /// Lists the default call policies of real products.
+    /// Lists the products that a node can be, and their defaults.
     Products(Products),
     /// Builds a scenario from your traces and manifests.
     Model(Model),
@@ -332,10 +332,11 @@ pub(crate) struct Export {
     pub(crate) product: Format,
 }
 
-/// Lists the policies that products have by default.
+/// Lists what a product brings: the defaults of its node, and of the calls into it and out of it.
 #[derive(Args)]
 #[command(
-    after_help = "Pass a listed value directly to --set: netsplit run start --set 'calls.lb->app.breaker={...}'
+    after_help = "A node gets all defaults of a product with one key: db: { product: postgresql, replicas: 2 }
+Or pass a listed value directly to --set: netsplit run start --set 'calls.lb->app.breaker={...}'
 To apply a node default, put the name of your node in the path: --set 'nodes.app.readiness={...}'
 A node default keeps the fields that it does not list, such as `replicas` and `max`."
 )]

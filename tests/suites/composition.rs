@@ -212,7 +212,8 @@ fn the_scenarios_cover_every_kind_policy_and_option() {
     // A service has every shared and lifecycle option except `zone`. `external` changes only the default of `concurrency`.
     let (_, service) = matrix.kinds().find(|(name, _)| *name == "service").expect("a kind");
     let mut options = keys(service);
-    options.retain(|key| !["kind", "label", "place", "external", "handlers"].contains(key));
+    options
+        .retain(|key| !["kind", "product", "label", "place", "external", "handlers"].contains(key));
     options.insert("zone");
     assert_eq!(keys(&matrix.data["options"]), options);
 }

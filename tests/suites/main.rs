@@ -82,6 +82,8 @@ mod planted_bugs;
 #[cfg(not(target_arch = "wasm32"))]
 mod pods;
 #[cfg(not(target_arch = "wasm32"))]
+mod products;
+#[cfg(not(target_arch = "wasm32"))]
 mod promises;
 #[cfg(not(target_arch = "wasm32"))]
 mod proxies;

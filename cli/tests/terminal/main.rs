@@ -35,6 +35,7 @@ mod outcomes;
 mod own_settings;
 mod pictures;
 mod positions;
+mod products;
 mod progress;
 mod refusals;
 mod render;

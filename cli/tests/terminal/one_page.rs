@@ -85,7 +85,7 @@ const DRAFTS: &[(&str, &str, &str)] = &[
     (WORKLOAD, "{ to: a, rate: 5/s }", "{ loop: open, to: a, rate: 5/s }"),
     (WORKLOAD, "{ to: a, think_time: 1s }", "{ loop: closed, to: a, think: 1s }"),
     ("calls: { ?: { timeout: 1s } }", "a -> b", "a->b"),
-    (CALL, "{ retries: 2, circuit_breaker: true, health_check: false }", "{ retry: { attempts: 3 }, breaker: {} }"),
+    (CALL, "{ retries: 2, circuit_breaker: true, health_check: false }", "{ retry: { attempts: 3 }, breaker: {}, health_check: null }"),
     (NODE, "{ type: service, threads: 2, handlers: [{ call: a }] }", "{ kind: service, threads: 2, handlers: { any: [{ call: a }] } }"),
     (NODE, "{ kind: store, replicas: 5, replication: { mode: raft } }", "{ kind: store, replication: { mode: raft, replicas: 5 } }"),
     (NODE, "{ kind: load-balancer, to: [a, b] }", "{ kind: balancer, to: { a: 1, b: 1 } }"),

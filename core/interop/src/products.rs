@@ -1,65 +1,75 @@
-//! The default settings of third-party products: call policies in `products.json`, and node settings in `node-defaults.json`. Each entry states the
-//! product's version and lists what is not modelled.
+//! The defaults of products as values that a user can set on any node or call.
 
-use netsplit_base::params::{Field, Issue, Issues, Path, declare};
+use netsplit_base::params::{Field, Issue, Issues, Path};
 use netsplit_formats::input::yaml;
 use netsplit_scenario::editing::{apply, change, typed_slos};
 use netsplit_scenario::scenario::built_in::inherit_lab;
+use netsplit_scenario::scenario::products::{Owner, Product, ProductDefault};
+use netsplit_scenario::scenario::typed::input_text;
 use netsplit_scenario::scenario::{Call, Document, canonical_path, read_json};
 use serde_json::{Map, Value};
 
-declare! {
-    /// A product's default for one call policy.
-    pub struct Policy {
-        /// The product.
-        product: String;
-        /// Its version.
-        version: String;
-        /// The policy's path within a call, such as `retry`, `retry.budget` or `timeout`.
-        part: String;
-        /// The policy as scenario JSON.
-        value: Value;
-        /// The product's name for the policy, or the condition under which it applies.
-        about: String;
-        /// Differences from the product.
-        not_modelled: Vec<String>;
+/// A default of a product at a path of a scenario.
+#[derive(Clone, Debug)]
+pub struct Preset<'a> {
+    /// The product.
+    pub product: &'a Product,
+    /// The default.
+    pub default: &'a ProductDefault,
+    /// The path within the node or the call.
+    pub path: String,
+    /// The value, as `--set` takes it.
+    pub text: String,
+}
+
+/// The call policies of products: those of their own calls, or else those of their clients.
+pub fn call_presets(products: &[Product]) -> Vec<Preset<'_>> {
+    let mut presets = Vec::new();
+    for product in products {
+        let makes_calls = product.defaults.iter().any(|default| default.at == Owner::Outgoing);
+        let owner = if makes_calls { Owner::Outgoing } else { Owner::Driver };
+        for default in product.defaults.iter().filter(|default| default.at == owner) {
+            presets.push(Preset {
+                product,
+                default,
+                path: default.part.clone(),
+                text: policy_text(default),
+            });
+        }
     }
+    presets
 }
 
-declare! {
-    /// A product's default for a setting of a node.
-    pub struct NodeDefault {
-        /// The product.
-        product: String;
-        /// Its version.
-        version: String;
-        /// The node kind that has the setting.
-        kind: String;
-        /// The setting's path within the node. `*` stands for any name, as in `topics.*.group`.
-        part: String;
-        /// The value. A group lists only the fields that the product has a default for.
-        value: Value;
-        /// The product's name for the setting, and the source of the default.
-        about: String;
-        /// Differences from the product.
-        not_modelled: Vec<String>;
+/// The settings of products that fit a node's JSON. A product has at most one for each path.
+pub fn node_presets<'a>(products: &'a [Product], node: &Value) -> Vec<Preset<'a>> {
+    let kind = node["kind"].as_str().unwrap_or_default();
+    let mut presets: Vec<Preset<'_>> = Vec::new();
+    for product in products {
+        let fits = |default: &&ProductDefault| {
+            default.at == Owner::Node
+                && default.fits(kind)
+                && (product.can_be(kind) || !default.kinds.is_empty())
+        };
+        for default in product.defaults.iter().filter(fits) {
+            for path in paths_in(node, &default.part) {
+                if !presets.iter().any(|it| it.product.id == product.id && it.path == path) {
+                    presets.push(Preset { product, default, path, text: value_text(default) });
+                }
+            }
+        }
     }
+    presets
 }
 
-/// The default call policies, such as retries, of all known third-party products.
-pub fn policies() -> Vec<Policy> {
-    parse_json_list(POLICIES).unwrap_or_default()
-}
-
-/// The default node settings of all known third-party products.
-pub fn node_defaults() -> Vec<NodeDefault> {
-    parse_json_list(NODE_DEFAULTS).unwrap_or_default()
+/// The value of a default, as `--set` takes it.
+pub fn value_text(default: &ProductDefault) -> String {
+    default.value.as_ref().map_or_else(|| "none".to_owned(), input_text)
 }
 
 /// Applies `(path, value)` settings like [`change`], except that a third-party product's defaults are merged into the existing object
 /// instead of replacing it.
 ///
-/// A value counts as product defaults if it equals an entry of [`node_defaults`], or has the same keys as an entry with at least three
+/// A value counts as product defaults if it equals one of [`node_presets`], or has the same keys as an entry with at least three
 /// keys. Merging preserves fields for which products have no default, such as `replicas`.
 ///
 /// A value may be written in YAML.
@@ -124,9 +134,9 @@ fn field_settings(
             given_fields.len() > 2 && default_fields.keys().eq(given_fields.keys())
         })
     };
-    let matches_default = |default: &NodeDefault| {
-        (default.value == value || has_same_keys(&default.value))
-            && default.paths(node).iter().any(|path| path == part)
+    let matches_default = |preset: &Preset<'_>| {
+        preset.path == part
+            && preset.default.value.as_ref().is_some_and(|it| *it == value || has_same_keys(it))
     };
     // Set `mode` first, because it determines which other fields exist.
     fields.sort_by_key(|(key, _)| *key != "mode");
@@ -138,50 +148,32 @@ fn field_settings(
         };
         (format!("{path}.{key}"), text)
     };
-    node_defaults()
+    node_presets(&Product::documented(), node)
         .iter()
         .any(matches_default)
         .then(|| fields.into_iter().map(to_setting).collect())
 }
 
-const POLICIES: &[u8] = include_bytes!("../products.json");
-const NODE_DEFAULTS: &[u8] = include_bytes!("../node-defaults.json");
-
-fn parse_json_list<T: Field>(json: &[u8]) -> Result<Vec<T>, Issues> {
-    let value = read_json(json)?;
-    let mut issues = Issues::default();
-    let parsed_items = Vec::read(&value, &Path::root(), &mut issues);
-    issues.or(parsed_items.unwrap_or_default())
+/// The paths in a node's JSON for which a default's `part` stands.
+fn paths_in(node: &Value, part: &str) -> Vec<String> {
+    let Some((map, rest)) = part.split_once(".*.") else {
+        return vec![part.to_owned()];
+    };
+    let names = node[map].as_object().into_iter().flat_map(Map::keys);
+    names.map(|name| format!("{map}.{name}.{rest}")).collect()
 }
 
-impl NodeDefault {
-    /// The paths within `node` (a node's JSON) that this default applies to; empty if the default is for another kind of node.
-    pub fn paths(&self, node: &Value) -> Vec<String> {
-        if node["kind"] != self.kind.as_str() {
-            return Vec::new();
-        }
-        let Some((map, rest)) = self.part.split_once(".*.") else {
-            return vec![self.part.clone()];
-        };
-        let names = node[map].as_object().into_iter().flat_map(Map::keys);
-        names.map(|name| format!("{map}.{name}.{rest}")).collect()
-    }
-}
-
-impl Policy {
-    /// The policy formatted as a value for `--set`, with omitted fields filled in from their defaults.
-    pub fn text(&self) -> String {
-        let groups = self.part.rsplit('.');
-        let call = groups.fold(self.value.clone(), |value, name| {
-            Value::Object(Map::from_iter([(name.to_owned(), value)]))
-        });
-        let full_call = Call::read(&call, &Path::root(), &mut Issues::default())
-            .map_or(Value::Null, |call| call.write());
-        let mut names = self.part.split('.');
-        let full_policy = names.try_fold(&full_call, |parent, name| parent.get(name));
-        let full_policy = full_policy.unwrap_or(&self.value);
-        full_policy.as_str().map_or_else(|| full_policy.to_string(), str::to_owned)
-    }
+/// A call policy with all of its fields, so that it replaces the policy that a call has.
+fn policy_text(default: &ProductDefault) -> String {
+    let value = default.value.clone().unwrap_or_default();
+    let groups = default.part.rsplit('.');
+    let call = groups.fold(value.clone(), |value, name| {
+        Value::Object(Map::from_iter([(name.to_owned(), value)]))
+    });
+    let full_call = Call::read(&call, &Path::root(), &mut Issues::default())
+        .map_or(Value::Null, |call| call.write());
+    let mut names = default.part.split('.');
+    input_text(names.try_fold(&full_call, |parent, name| parent.get(name)).unwrap_or(&value))
 }
 
 #[cfg(test)]
@@ -208,12 +200,18 @@ mod tests {
             },
             "workload": { "users": { "loop": "open", "to": "service", "rate": "5/s" } }
         });
-        for default in parse_json_list::<NodeDefault>(NODE_DEFAULTS).unwrap() {
+        let products = Product::documented();
+        let presets = ["service", "store", "database", "broker"].into_iter().flat_map(|kind| {
+            node_presets(&products, &scenario["nodes"][kind]).into_iter().map(move |it| (kind, it))
+        });
+        for (kind, Preset { default, path, text, .. }) in presets {
             let mut document = Document::from_value(scenario.clone()).unwrap();
-            let node = format!("nodes.{}", default.kind);
-            let path = format!("{node}.{}", default.paths(&scenario["nodes"][&default.kind])[0]);
-            let text = default.value.as_str().map(str::to_owned);
-            let text = text.unwrap_or_else(|| default.value.to_string());
+            let node = format!("nodes.{kind}");
+            let path = format!("{node}.{path}");
+            if text == "queue" {
+                document.set("nodes.broker.topics.orders.group", Value::Null).unwrap();
+                document.set("nodes.service.registers", Value::Null).unwrap();
+            }
             let mut merged_document = document.clone();
             apply_settings(&mut merged_document, &[(path.clone(), text.clone())]).unwrap();
             apply(&mut document, &path, &text).unwrap_or_else(|issue| panic!("{path}: {issue}"));
@@ -221,7 +219,7 @@ mod tests {
             runner::run(&document, 1).unwrap_or_else(|issues| panic!("{path}: {issues}"));
             let parameter_states = parameters(&document, &document, &node);
             let parameter = parameter_states.into_iter().find(|state| state.name == path).unwrap();
-            let Some(fields) = default.value.as_object() else {
+            let Some(fields) = default.value.as_ref().and_then(Value::as_object) else {
                 assert_eq!(parameter.text, text, "{path}");
                 continue;
             };
@@ -234,22 +232,23 @@ mod tests {
 
     #[test]
     fn every_default_policy_is_valid_and_runs() {
-        let defaults = parse_json_list::<Policy>(POLICIES).unwrap();
+        let products = Product::documented();
+        let defaults = call_presets(&products);
         assert!(defaults.len() > 20);
         for policy in defaults {
             let mut document = presets::first().document();
             document.set("duration", "3s".into()).unwrap();
             document.set("faults", Value::Null).unwrap();
-            let path = format!("calls.lb->app.{}", policy.part);
-            let name = format!("{} {}", policy.product, policy.part);
-            apply(&mut document, &path, &policy.text())
+            let path = format!("calls.lb->app.{}", policy.path);
+            let name = format!("{} {}", policy.product.name, policy.path);
+            apply(&mut document, &path, &policy.text)
                 .unwrap_or_else(|issue| panic!("{name}: {issue}"));
             runner::run(&document, 1).unwrap_or_else(|issues| panic!("{name}: {issues}"));
             let parameter_states = parameters(&document, &document, "calls.lb->app");
             let parameter = parameter_states.into_iter().find(|state| state.name == path);
             assert_eq!(
                 parameter.map(|state| state.text),
-                Some(policy.text()),
+                Some(policy.text),
                 "{name}: it is known again"
             );
         }

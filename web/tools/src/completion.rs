@@ -18,7 +18,9 @@ use schema::{SchemaLocation, alternatives, scalar_text, spellings};
 pub fn describe_path(document: &str, path: &str) -> String {
     let parse = |json| serde_json::from_str::<Value>(json).unwrap_or_default();
     let path: Vec<_> = parse(path).as_array().into_iter().flatten().map(scalar_text).collect();
-    describe(&parse(document), &path).to_string()
+    let mut document = parse(document);
+    netsplit_scenario::scenario::products::add_implied_tags(&Value::Null, &[], &mut document);
+    describe(&document, &path).to_string()
 }
 
 fn describe(document: &Value, path: &[String]) -> Value {

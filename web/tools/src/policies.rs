@@ -2,7 +2,8 @@
 
 use netsplit_interop::config_export::{Format, export_selected};
 use netsplit_interop::config_import::ImportFormat;
-use netsplit_interop::products;
+use netsplit_interop::products::{self, Preset};
+use netsplit_scenario::scenario::products::{Owner, Product};
 use netsplit_scenario::scenario::{Document, read_json};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -10,51 +11,31 @@ use wasm_bindgen::prelude::wasm_bindgen;
 /// The products' default policies for a call, as a JSON array of `{ product, path, text, about }`.
 #[wasm_bindgen(skip_typescript)]
 pub fn defaults(call: &str) -> String {
-    let to_json = |policy: products::Policy| {
-        json!({
-            "product": policy.product,
-            "path": format!("calls.{call}.{}", policy.part),
-            "text": policy.text(),
-            "about": product_description(&policy.product, &policy.version, &policy.about, &policy.not_modelled),
-        })
-    };
-    let defaults: Value = products::policies().into_iter().map(to_json).collect();
-    defaults.to_string()
+    presets_json(&products::call_presets(&Product::documented()), &format!("calls.{call}"))
 }
 
 /// The products' defaults for a node of a scenario, in the form of [`defaults`] with `partial: true`.
 #[wasm_bindgen(js_name = nodeDefaults, skip_typescript)]
 pub fn node_defaults(node: &str, scenario: &str) -> String {
     let scenario = read_json(scenario.as_bytes()).unwrap_or_default();
-    let mut defaults = Vec::new();
-    for preset in products::node_defaults() {
-        let text = preset.value.as_str().map(str::to_owned);
-        let text = text.unwrap_or_else(|| preset.value.to_string());
-        for path in preset.paths(&scenario["nodes"][node]) {
-            defaults.push(json!({
-                "product": preset.product,
-                "path": format!("nodes.{node}.{path}"),
-                "text": text,
-                "about": product_description(&preset.product, &preset.version, &preset.about, &preset.not_modelled),
-                "partial": true,
-            }));
-        }
-    }
-    Value::from(defaults).to_string()
+    let all = Product::documented();
+    presets_json(&products::node_presets(&all, &scenario["nodes"][node]), &format!("nodes.{node}"))
 }
 
-fn product_description(
-    product: &str,
-    version: &str,
-    about: &str,
-    not_modelled: &[String],
-) -> String {
-    let about = format!("{product} {version}. {about}");
-    if not_modelled.is_empty() {
-        about
-    } else {
-        format!("{about} Not modelled: {}", not_modelled.join(" "))
-    }
+fn presets_json(presets: &[Preset<'_>], parent: &str) -> String {
+    let to_json = |Preset { product, default, path, text }: &Preset<'_>| {
+        let mut about = format!(
+            "{} {}. {} Source: {}.",
+            product.name, product.version, default.about, default.source
+        );
+        if !default.not_modelled.is_empty() {
+            about = format!("{about} Not modelled: {}", default.not_modelled.join(" "));
+        }
+        json!({
+            "product": product.name, "path": format!("{parent}.{path}"), "text": text, "about": about, "partial": default.at == Owner::Node,
+        })
+    };
+    presets.iter().map(to_json).collect::<Value>().to_string()
 }
 
 /// The export formats: for each, the id that [`exported`] takes and the product's name.

@@ -65,6 +65,10 @@ fn faults_of_kinds(
     fault_kinds
         .filter(|kind| kinds.contains(kind))
         .filter(|kind| **kind != "slow" || node.is_none_or(has_service_time))
+        .filter(|kind| {
+            !["crash", "restart", "outages"].contains(kind)
+                || node.is_none_or(|it| !it.is_managed())
+        })
         .filter_map(|kind| build_fault(part, kind, setting.cloned()))
         .collect()
 }

@@ -40,7 +40,7 @@ pub enum FailureMode {
     Hang,
     /// Every instance is ten times slower.
     Slow,
-    /// A third party fails every call.
+    /// A third party or a managed service fails every call.
     Errors,
     /// Every instance of a replicated node is down.
     Outage,
@@ -212,6 +212,13 @@ pub(super) fn brief_hangs(design: &Document, changed: &Document) -> Vec<Incident
     hangs.filter_map(brief).collect()
 }
 
+/// The indices of the nodes in each zone or region.
+type NodesByArea<'a> = SortedMap<&'a str, Vec<u16>>;
+
+fn region_of(zone: &str) -> &str {
+    zone.split('/').next().unwrap_or(zone)
+}
+
 /// The incidents of a design.
 #[derive(Default)]
 pub(super) struct Incidents {
@@ -232,17 +239,22 @@ impl Incidents {
         let timers = Timers { plan, expanded };
         let mut incidents = Self::default();
         let servers = (0..plan.shape.traits.len() as u16).filter(|it| !plan.shape.is_client(*it));
-        let mut zones = SortedMap::<&str, Vec<u16>>::new();
+        let mut zones = NodesByArea::new();
+        let mut managed = NodesByArea::new();
         for node in servers {
             let key = &plan.shape.topology.nodes[usize::from(node)].name;
             let is_external = expanded["nodes"][key]["external"] == true;
             incidents.add_node(&timers, node, is_external);
             for process in plan.initial_processes(node).filter(|_| !is_external) {
                 let zone = &plan.shape.topology.processes[process as usize].zone;
-                zones.entry(zone).or_default().push(node);
+                if plan.shape.traits[usize::from(node)].is_managed {
+                    managed.entry(region_of(zone)).or_default().push(node);
+                } else {
+                    zones.entry(zone).or_default().push(node);
+                }
             }
         }
-        incidents.add_areas(&timers, &zones);
+        incidents.add_areas(&timers, &zones, &managed);
         incidents
     }
 
@@ -251,9 +263,11 @@ impl Incidents {
         let name = sentence![Names(&shape.topology).node(index)];
         let members = shape.topology.nodes[index].members() as usize;
         let key = &shape.topology.nodes[index].name;
+        let is_managed = shape.traits[index].is_managed;
         let has_leader = timers.plan.led_stores().any(|(store, _)| store.name == *key);
         let redundancy = match timers.plan.initial_processes(node).len().min(members) {
             0 | 1 => Redundancy::None,
+            _ if is_managed => Redundancy::None,
             _ if shape.traits[index].is_led || has_leader => Redundancy::Followers,
             _ => Redundancy::Replicas,
         };
@@ -267,15 +281,24 @@ impl Incidents {
             redundancy,
         };
         let suffix = if redundancy == Redundancy::Followers { " (leader)" } else { "" };
-        self.usual.extend(FailureMode::COLUMNS.map(|failure| incident(failure, suffix)));
-        self.usual.extend(is_external.then(|| incident(FailureMode::Errors, " (errors)")));
+        let failures =
+            FailureMode::COLUMNS.into_iter().filter(|it| !is_managed || *it != FailureMode::Crash);
+        self.usual.extend(failures.map(|failure| incident(failure, suffix)));
+        self.usual.extend(
+            (is_external || is_managed).then(|| incident(FailureMode::Errors, " (errors)")),
+        );
         if redundancy != Redundancy::None {
             self.total_outages.push(incident(FailureMode::Outage, " (all instances)"));
         }
     }
 
-    /// Adds the zones and regions of the user's own servers. A region of one zone has only that zone's row.
-    fn add_areas(&mut self, timers: &Timers<'_>, zones: &SortedMap<&str, Vec<u16>>) {
+    /// Adds the zones and regions of the user's own servers. A region of one zone has only that zone's row, unless it has `managed` nodes.
+    fn add_areas(
+        &mut self,
+        timers: &Timers<'_>,
+        zones: &NodesByArea<'_>,
+        managed: &NodesByArea<'_>,
+    ) {
         let row = |part: Part, label: String, nodes: &[u16]| {
             let nodes = distinct(nodes.iter().copied());
             let timing = timers.timing(&nodes);
@@ -290,7 +313,7 @@ impl Incidents {
         };
         let mut regions = SortedMap::<&str, Vec<&[u16]>>::new();
         for (zone, nodes) in zones {
-            regions.entry(zone.split('/').next().unwrap_or(zone)).or_default().push(nodes);
+            regions.entry(region_of(zone)).or_default().push(nodes);
             let [crash, others @ ..] =
                 row(Part::Zone((*zone).to_owned()), format!("zone {zone}"), nodes);
             if zones.len() == 1 {
@@ -299,7 +322,13 @@ impl Incidents {
                 self.usual.extend([crash].into_iter().chain(others));
             }
         }
-        for (region, zones) in regions.iter().filter(|(_, it)| regions.len() > 1 && it.len() > 1) {
+        for (region, nodes) in managed {
+            regions.entry(region).or_default().push(nodes);
+        }
+        let has_row = |region, zones: &Vec<_>| zones.len() > 1 || managed.contains_key(region);
+        for (region, zones) in
+            regions.iter().filter(|(name, it)| regions.len() > 1 && has_row(*name, it))
+        {
             let part = Part::Region((*region).to_owned());
             self.usual.extend(row(part, format!("region {region}"), &zones.concat()));
         }

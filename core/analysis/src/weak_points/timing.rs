@@ -1,7 +1,8 @@
 //! The length of an incident and of its run. An incident takes the middle third, unless a timer that it starts needs longer.
 
 use netsplit_base::time::{SECOND, Span};
-use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::{Plan, RetryHost};
+use netsplit_engine::vocabulary::Outcome;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -106,7 +107,14 @@ impl Timers<'_> {
 
     fn call_timers(&self, route: usize) -> impl Iterator<Item = Span> {
         let settings = &self.plan.settings[0].routes[route];
-        let attempts = settings.timeout.map(|it| it * u64::from(settings.retry.attempts.min(10)));
+        let attempts = if !settings.retried.contain(Outcome::Timeout) {
+            1
+        } else if settings.hosts.is_some_and(|rules| rules.retry == RetryHost::Untried) {
+            settings.retry.attempts.min(self.plan.shape.routes[route].callees)
+        } else {
+            settings.retry.attempts
+        };
+        let attempts = settings.timeout.map(|it| it * u64::from(attempts.min(10)));
         let policies = &self.expanded["calls"][&self.plan.shape.topology.routes[route].name];
         let timers = [
             attempts.into_iter().chain(settings.deadline).min(),

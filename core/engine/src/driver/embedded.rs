@@ -220,6 +220,7 @@ impl Runtime for InnerRuntime<'_> {
         local_now() -> Instant;
         monotonic_now() -> Instant;
         defers_fsync() -> bool;
+        flushes_periodically() -> bool;
         version_seen(task: TaskId) -> u64;
         job_threads(job: Job) -> u32;
         callees(route: u16) -> Vec<super::Callee>;

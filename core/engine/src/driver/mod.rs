@@ -399,6 +399,9 @@ pub trait Runtime {
     /// True if the node's replicas acknowledge a record before its fsync.
     fn defers_fsync(&self) -> bool;
 
+    /// True if a sync happens only at the next multiple of an interval.
+    fn flushes_periodically(&self) -> bool;
+
     /// Records a protocol event for correctness checks and views. Trace sampling does not apply to these events.
     fn observe(&mut self, observation: Observed);
 
@@ -468,6 +471,15 @@ pub fn begin_sync<R, W>(disk: &mut Disk<R, W>, run: &mut dyn Runtime) {
     if disk.begin_sync() {
         run.sync();
     }
+}
+
+/// Completes a disk sync, like [`Disk::end_sync`]. A periodic flush also covers the records that were appended while it was due.
+pub fn end_sync<R, W>(disk: &mut Disk<R, W>, run: &dyn Runtime) -> u64 {
+    if run.flushes_periodically() {
+        disk.end_sync();
+        disk.begin_sync();
+    }
+    disk.end_sync()
 }
 
 /// The address of a message between two nodes: the call-graph edge that it travels on, its direction, and the process at the calling end.

@@ -485,7 +485,7 @@ impl<P: Protocol> Driver for Replica<P> {
         let Some(disk) = &mut self.background_disk else {
             return self.finish_sync(run);
         };
-        disk.end_sync();
+        super::end_sync(disk, run);
         begin_sync(disk, run);
     }
 

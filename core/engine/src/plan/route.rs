@@ -22,6 +22,8 @@ pub struct RouteSettings {
     pub deadline: Option<Span>,
     /// True if requests propagate the caller's deadline.
     pub propagate: bool,
+    /// How long an attempt waits for the callee to have a leader.
+    pub failover_wait: Option<Span>,
     /// The retry policy.
     pub retry: Retry,
     /// The outcomes that are retried.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use netsplit_base::collections::SortedMap;
 use netsplit_base::random::{Sampler, Zipf};
 use netsplit_base::time::Instant;
+use netsplit_base::time::Span;
 use netsplit_machines::resilience::ProbeSettings;
 use netsplit_machines::traffic::{PoolSettings, RateCurve, SlowdownModel};
 
@@ -52,6 +53,8 @@ pub struct NodeSettings {
     pub fsync: Option<Sampler>,
     /// True if the replicas acknowledge a record before its fsync.
     pub defers_fsync: bool,
+    /// The time between two syncs, if they are periodic.
+    pub flush_interval: Option<Span>,
     /// How the replicas start and leave load balancing.
     pub lifecycle: LifecycleSettings,
     /// The connection limit of each process, if any.

@@ -71,6 +71,8 @@ pub struct Capabilities {
     pub has_queues: bool,
     /// The node has a leader, which a fault can target.
     pub is_led: bool,
+    /// A provider runs the node across the zones of its region.
+    pub is_managed: bool,
     /// The node deduplicates retried writes.
     pub remembers_requests: bool,
     /// The node forwards each request to one callee and executes nothing itself, as a load balancer does.

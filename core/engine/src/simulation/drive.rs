@@ -373,7 +373,11 @@ impl Runtime for DriverRuntime<'_> {
         let key = DrawKey::ordinal(self.random_key.map_or(machine.sync_count, RandomKey::as_u64));
         let draw = self.draw(Purpose::Fsync, key);
         let node = self.simulation.processes[process].node;
-        if let Some(fsync) = &self.simulation.settings.nodes[node as usize].fsync {
+        let settings = &self.simulation.settings.nodes[node as usize];
+        if let Some(interval) = settings.flush_interval {
+            let due = Instant((self.simulation.now.0 + 1).next_multiple_of(interval.0));
+            self.simulation.schedule(due, Event::Synced { process, life });
+        } else if let Some(fsync) = &settings.fsync {
             let usual = fsync.sample(draw);
             let duration = self.simulation.faults.sync_time(process, usual);
             let completes_at = self.simulation.now + duration;
@@ -389,6 +393,11 @@ impl Runtime for DriverRuntime<'_> {
     fn defers_fsync(&self) -> bool {
         let node = self.simulation.processes[self.process].node;
         self.simulation.settings.nodes[usize::from(node)].defers_fsync
+    }
+
+    fn flushes_periodically(&self) -> bool {
+        let node = self.simulation.processes[self.process].node;
+        self.simulation.settings.nodes[usize::from(node)].flush_interval.is_some()
     }
 
     fn observe(&mut self, observation: Observed) {

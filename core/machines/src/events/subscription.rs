@@ -449,6 +449,16 @@ impl Subscription {
         out.push(Output::Deliver { event, delivery });
     }
 
+    /// True if a failure of this delivery would lead to [`Output::Pause`].
+    pub fn would_pause(&self, event: u32, delivery: u32) -> bool {
+        let is_redelivered = |state: &_| !self.is_at_delivery_limit(*state);
+        let state = self.outstanding_events.get(&event).filter(|state| !state.is_expired);
+        self.awaits(event, delivery)
+            && !self.settings.commits_first
+            && self.settings.visibility_timeout.is_none()
+            && state.is_some_and(is_redelivered)
+    }
+
     fn handle_delivery_end(&mut self, event: u32, delivery: u32, end: End, out: &mut Vec<Output>) {
         if !self.awaits(event, delivery) {
             if end == End::Acknowledged && self.accepts(event, delivery) {

@@ -57,7 +57,10 @@ fn may_lose_writes(plan: &Plan) -> bool {
     let mut losses = super::all().flat_map(|observer| observer.losses);
     let is_wanted = plan.wants("nothing-lost") || plan.wants("writes_lost");
     losses.any(|detector| (detector.applies)(plan))
-        || is_wanted && unreplicated_stores(plan).any(|(node, _)| plan.shape.traits[node].is_store)
+        || unreplicated_stores(plan).any(|(node, _)| {
+            plan.shape.traits[node].is_store
+                && (is_wanted || plan.settings[0].nodes[node].flush_interval.is_some())
+        })
 }
 
 /// The reason why a store may have lost writes that no detector can identify.

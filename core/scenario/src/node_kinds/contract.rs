@@ -397,8 +397,8 @@ pub trait NodeKind: SharedFields {
     }
 
     /// The nodes that this node calls.
-    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
-        Vec::new()
+    fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
+        site.scenario.callees(site.name).into_iter().map(str::to_owned).collect()
     }
 
     /// The `(callee, endpoint)` pairs that the node's settings refer to, excluding those in handler steps.

@@ -76,6 +76,10 @@ fn draw_for_process(
         if now >= to || duration == Span::ZERO {
             break;
         }
+        // A managed service has no instance to crash.
+        let crashes = matches!(kind, ChaosFault::Crash | ChaosFault::Host);
+        let kind =
+            if crashes && target::is_managed(shape, process) { ChaosFault::Errors } else { kind };
         faults.push(Fault {
             occasion: FaultHeader { name: None, at: now, enabled: true },
             kind: fault_kind(kind, name.clone(), duration),

@@ -77,9 +77,22 @@ pub fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) -> Hostin
         let replica_counts =
             replica_counts.chain(service.autoscale.as_ref().map(|autoscale| autoscale.max));
         let max = replica_counts.fold(service.replicas, u32::max);
-        hosting.replicas = max + spare_instances(scenario, name, service, max);
+        // A product brings a rollout strategy, which needs no room unless there is a release.
+        let needs_spares = node.common.product.is_none() || releases(scenario, name) > 0;
+        hosting.replicas =
+            max + if needs_spares { spare_instances(scenario, name, service, max) } else { 0 };
     }
     hosting
+}
+
+/// The number of `rollout` faults of a service.
+fn releases(scenario: &Scenario, name: &str) -> u32 {
+    let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
+    faults
+        .filter(
+            |fault| matches!(&fault.kind, FaultKind::Rollout(rollout) if rollout.target == name),
+        )
+        .count() as u32
 }
 
 /// The instances that rollouts need beyond `max` replicas: the surge, or a full set for each version that may still be terminating.
@@ -93,13 +106,9 @@ fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32)
     }
     // Even a replica that is killed at once keeps its name until its endpoint has been removed.
     let delay = service.shutdown.as_ref().map(|shutdown| shutdown.delay);
-    let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
-    let releases = faults.filter(
-        |fault| matches!(&fault.kind, FaultKind::Rollout(rollout) if rollout.target == name),
-    );
     let outlasts_analysis =
         settings.analysis.is_some_and(|analysis| delay > Some(analysis.interval));
-    let versions = (releases.count() as u32 * (1 + u32::from(outlasts_analysis))).min(2);
+    let versions = (releases(scenario, name) * (1 + u32::from(outlasts_analysis))).min(2);
     (versions * max).clamp(surge, surge + MAX_TERMINATING)
 }
 

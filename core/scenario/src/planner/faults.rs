@@ -369,6 +369,16 @@ impl TargetResolver<'_> {
     /// Applies an effect to a target's processes. Clients are not valid targets.
     fn server_impact(&mut self, effect: Effect, target: &str) -> Impact {
         let processes = self.resolve_processes(target, "target", false);
+        if let (true, [process], Some((node, _))) =
+            (effect.stops(), &processes[..], target.split_once('/'))
+            && !target::is_zone_or_region(target)
+            && target::is_managed(self.shape, *process)
+        {
+            let problem = format!(
+                "expected an instance that can crash, found {target}, which its provider runs; target {node} for an outage of the whole service"
+            );
+            self.issues.add(&self.path.child("target"), problem);
+        }
         let (clients, servers): (Vec<_>, Vec<_>) =
             processes.into_iter().partition(|process| target::is_client(self.shape, *process));
         if !clients.is_empty() && servers.is_empty() {

@@ -6,7 +6,7 @@ use netsplit_base::collections::SortedMap;
 use netsplit_base::params::{Issue, Issues, capitalize};
 use netsplit_base::random::Entity;
 use netsplit_base::topology::{LinkShape, NodeShape, ProcessShape, RouteShape, Topology};
-use netsplit_engine::plan::{Distance, ProcessPlan, RoutePlan, Shape};
+use netsplit_engine::plan::{Capabilities, Distance, ProcessPlan, RoutePlan, Shape};
 
 use super::{calls, deployments};
 use crate::node_kinds;
@@ -63,8 +63,9 @@ fn lay_out_nodes(scenario: &Scenario) -> Shape {
         traits: scenario
             .nodes
             .iter()
-            .map(|(name, node)| {
-                node_kinds::of(node).traits_in(NodeContext::new(scenario, name, node_kinds::of))
+            .map(|(name, node)| Capabilities {
+                is_managed: node.is_managed(),
+                ..node_kinds::of(node).traits_in(NodeContext::new(scenario, name, node_kinds::of))
             })
             .collect(),
         entities: scenario.nodes.keys().map(|name| Entity::named(name)).collect(),

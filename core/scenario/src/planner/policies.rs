@@ -9,6 +9,7 @@ use netsplit_machines::resilience::{
     RetryLimitSettings, RetryRules, TokenSettings,
 };
 
+use super::unused_policies::has_primary_replica;
 use super::{balancing, hosts, message_times, unused_policies};
 use crate::node_kinds;
 use crate::node_kinds::health;
@@ -48,6 +49,7 @@ pub(super) fn resolve(
         timeout: call.timeout,
         deadline: call.deadline,
         propagate: call.propagate,
+        failover_wait: call.failover_wait.filter(|_| callee.is_some_and(has_primary_replica)),
         retry: retry_settings(&call.retry),
         retried: call.retry.on.iter().copied().map(failure_outcome).collect(),
         waits_for_deadline: call.retry.wait_for_deadline,

@@ -117,6 +117,7 @@ fn find_in_area(shape: &Shape, area: &str) -> Lookup {
     if processes.is_empty() {
         return Lookup::Unknown;
     }
+    processes.retain(|process| area.starts_with("region:") || !is_managed(shape, *process));
     processes.retain(|process| shape.multi_zone_monitors.binary_search(process).is_err());
     processes.extend(monitors_in(shape, &[area]));
     sort::ascending(&mut processes);
@@ -141,6 +142,11 @@ pub(super) fn monitors_in(shape: &Shape, targets: &[impl AsRef<str>]) -> Vec<u32
 pub(crate) fn is_client(shape: &Shape, process: u32) -> bool {
     let node = shape.processes[process as usize].node;
     shape.is_client(node)
+}
+
+/// True if a provider runs a process.
+pub(super) fn is_managed(shape: &Shape, process: u32) -> bool {
+    shape.traits[usize::from(shape.processes[process as usize].node)].is_managed
 }
 
 /// The error for a target that does not exist.

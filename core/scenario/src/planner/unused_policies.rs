@@ -106,12 +106,22 @@ fn ineffective_policies(
             "has no failover and its instances never change",
         ),
         (
+            "failover_wait",
+            call.failover_wait.is_some() && !has_primary_replica(callee),
+            "is no store with a primary",
+        ),
+        (
             "fallback",
             call.fallback != Fallback::None && kind.traits().is_registry,
             "is a registry, whose callers keep their last list of instances anyway",
         ),
     ];
     policies.into_iter().filter_map(|(key, applies, reason)| applies.then_some((key, reason)))
+}
+
+/// True for a store or a database whose writes need one replica.
+pub(super) fn has_primary_replica(node: &Node) -> bool {
+    node.replication().is_some() && elects_primary(node)
 }
 
 /// True if one of the node's replicas leads the others.

@@ -47,7 +47,8 @@ pub(super) fn notice(facts: &EvaluationContext<'_>, metrics: &[Metric]) -> Optio
         caches.iter().map(|cache| nodes[usize::from(*cache)].name.as_str()).collect();
     names.first()?;
     let mut steps = Vec::new();
-    find_unset_steps(&document.value()["nodes"], "nodes", &names, &mut steps);
+    let inheritance = document.inheritance();
+    find_unset_steps(&inheritance.json()["nodes"], "nodes", &names, &mut steps);
     steps.retain(|(path, cache)| is_looked_up(facts, path, cache));
     let (first_step, _) = steps.first()?;
     let mut strict = document.clone();

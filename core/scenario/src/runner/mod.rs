@@ -61,6 +61,8 @@ pub fn plan(document: &Document) -> Result<Plan, Issues> {
     plan.notices.extend(crate::scenario::needs::no_effect_notices(document, &scenario));
     plan.notices
         .extend(crate::planner::unused_traffic::overridden_key_notices(document, &scenario));
+    let inheritance = document.inheritance();
+    plan.notices.retain(|notice| inheritance.source_of(&notice.path).is_none());
     crate::assumptions::attach_to_plan(document, &scenario, &mut plan);
     Ok(plan)
 }

@@ -22,6 +22,9 @@ declare! {
         /// Cancellation: the callee stops processing a request when the caller abandons that request. A cancellation reaches services further
         /// downstream only if each call along the way sets `cancel`.
         cancel: bool = false;
+        /// How long a request waits for a store that has no primary, as with `serverSelectionTimeoutMS` in MongoDB. The caller looks for one twice a second, and
+        /// this uses no attempt. Without it, such a request is sent anyway, and fails.
+        failover_wait: Option<Span> = None, in 0.001..=3600.0;
         /// The retry policy.
         retry: Retry = Retry::none();
         /// Hedged requests: if a response is slow, the caller sends a duplicate request and uses whichever response arrives first. Off
@@ -367,6 +370,7 @@ pub fn policy_phrases(call: &Call) -> Vec<Phrase> {
         call.deadline.map(|deadline| Phrase::duration("", deadline, " deadline")),
         word(call.propagate, "deadline propagation"),
         word(call.cancel, "cancellation"),
+        word(call.failover_wait.is_some(), "waits for failover"),
         word(call.hedge.is_some(), "hedging"),
         call.limit.as_ref().map(Limit::phrase),
         call.bulkhead.as_ref().map(|bulkhead| size("bulkhead ", bulkhead.permits)),

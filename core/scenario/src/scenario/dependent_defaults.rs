@@ -129,17 +129,8 @@ fn read_reaches_orchestrator(scenario: &Scenario, entry: &str, request_type: Opt
                 let steps = handler.into_iter().flatten().flat_map(Step::with_descendants);
                 pending.extend(steps.flat_map(forwarded_calls));
             }
-            Kind::Balancer(balancer) => {
-                let calls = scenario.calls.keys().filter_map(|call| call.split_once("->"));
-                let backends = calls.filter(|(caller, _)| *caller == name).map(|(_, to)| to);
-                let pools = balancer.to.keys().map(String::as_str);
-                pending.extend(pools.chain(backends).map(|callee| (callee, endpoint)));
-            }
-            Kind::Cache(cache) => {
-                pending.extend(cache.store.as_deref().map(|store| (store, endpoint)));
-            }
-            Kind::Router(router) => {
-                pending.extend(router.shards.iter().map(|shard| (shard.as_str(), endpoint)));
+            Kind::Balancer(_) | Kind::Cache(_) | Kind::Router(_) => {
+                pending.extend(scenario.callees(name).into_iter().map(|callee| (callee, endpoint)));
             }
             _ => {}
         }

@@ -2,10 +2,11 @@
 
 use std::sync::{Arc, OnceLock};
 
-use netsplit_base::params::{self, Field, Issue, Issues, item_name, place};
+use netsplit_base::params::{self, Issue, Issues, item_name, place};
 use serde_json::{Map, Value};
 
 use super::part_slider::migration::mark_sliders;
+use super::products::Inheritance;
 use super::{Scenario, VERSION, aliases, canonical_path};
 use netsplit_engine::plan::RunLimits;
 
@@ -107,7 +108,7 @@ impl Document {
     pub(crate) fn with_all_defaults(scenario: Scenario) -> Self {
         Self {
             origin: Origin::default(),
-            value: scenario.write(),
+            value: Inheritance::pinned(&scenario),
             cached_scenario: OnceLock::from(Arc::new(scenario)),
             limits: RunLimits::default(),
         }

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
 use serde_json::Value;
 
+use super::products::Inheritance;
 use super::{
     Scenario, challenge, dependent_defaults, fault, introduction, positions, question, recorded,
     unknown_keys,
@@ -14,12 +15,13 @@ impl Field for Scenario {
     const KIND: Kind = Kind::Group;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
-        let mut completed_value = Cow::Borrowed(value);
+        let mut inheritance = Inheritance::of_nodes(value);
+        let mut completed_value = Cow::Borrowed(inheritance.json());
         fault::set_default_restart_order(&mut completed_value);
         let mut object = Object::open(&completed_value, path, issues)?;
         let mut scenario = Self::read_fields(&mut object, issues);
         if let Some(scenario) = &mut scenario {
-            dependent_defaults::apply(scenario, value);
+            dependent_defaults::apply(scenario, inheritance.json());
         }
         introduction::check(&mut object, value, path, issues);
         positions::check(&mut object, &value["nodes"], path, issues);
@@ -27,6 +29,9 @@ impl Field for Scenario {
         recorded::check(&mut object, issues);
         question::check_keys(&mut object, issues);
         object.close(issues);
+        if let Some(scenario) = &mut scenario {
+            inheritance.complete_calls(scenario, issues);
+        }
         unknown_keys::improve_messages(value, issues);
         scenario
     }

@@ -10,6 +10,7 @@ pub(crate) mod aliases;
 pub mod beat;
 pub mod built_in;
 pub(crate) mod call;
+mod callees;
 pub(crate) mod challenge;
 mod control;
 pub mod control_target;
@@ -39,6 +40,7 @@ pub mod part_slider;
 pub mod pattern;
 pub mod phrase;
 pub(crate) mod positions;
+pub mod products;
 mod provenance;
 pub mod question;
 mod queueing;
@@ -169,6 +171,7 @@ declare! {
 pub fn schema() -> Value {
     let mut schema = annotated_schema();
     aliases::expand_aliases(&mut schema);
+    products::extend_schema(&mut schema["properties"]["nodes"]["additionalProperties"]);
     schema
 }
 

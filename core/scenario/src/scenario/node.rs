@@ -7,6 +7,7 @@ use netsplit_base::params::{self, Field, Issues, Param, Path, declare, tagged};
 use serde_json::Value;
 
 use super::Replication;
+use super::products::NamedProduct;
 use crate::node_kinds::balancer::params::Balancer;
 use crate::node_kinds::broker::params::Broker;
 use crate::node_kinds::cache::params::Cache;
@@ -116,9 +117,12 @@ impl Kind {
 }
 
 declare! {
-    /// The label and position of a node.
+    /// The product, label and position of a node.
     pub struct NodeAppearance {
-        /// The node's label in the architecture diagram. The label defaults to the node's name.
+        /// The real product, such as `nginx` or `postgresql`. It gives the node its kind and its defaults, and the calls into and out of
+        /// the node their default policies. Whatever the scenario writes wins. `netsplit products NAME` lists the defaults.
+        product: Option<NamedProduct> = None, @fixed;
+        /// The node's label in the architecture diagram. The label defaults to the name of the node's product, or of the node.
         label: Option<String> = None;
         /// Position of the node in the architecture diagram. By default, nodes are laid out automatically.
         place: Option<Place> = None, @fixed;
@@ -145,6 +149,11 @@ pub struct Node {
 }
 
 impl Node {
+    /// True if a provider runs the node, which then has no instance to crash, and survives the loss of a zone.
+    pub fn is_managed(&self) -> bool {
+        self.common.product.is_some_and(|product| product.0.is_managed)
+    }
+
     /// The replication mode of a store or a database.
     pub(crate) fn replication(&self) -> Option<&Replication> {
         match &self.kind {
@@ -160,6 +169,22 @@ impl Field for Node {
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let mut object = open_tagged(value, "kind", Kind::WORDS, path, issues)?;
+        // A misspelt product gives no kind.
+        if let Some(product) = value.get("product").filter(|it| !it.is_null()) {
+            let path = path.child("product");
+            let NamedProduct(product) = Field::read(product, &path, issues)?;
+            if let Some(kind) = value["kind"]
+                .as_str()
+                .filter(|kind| Kind::WORDS.contains(kind) && !product.can_be(kind))
+            {
+                let (name, kinds) = (&product.name, product.kinds.join(" or "));
+                issues.add(
+                    &path,
+                    format!("expected a node of kind {kinds} for {name}, found {kind}"),
+                );
+                return None;
+            }
+        }
         let tag = Kind::read_tag(&mut object, issues)?;
         let common = NodeAppearance::read_fields(&mut object, issues);
         let kind = Kind::read_variant(tag, &mut object, issues);

@@ -11,8 +11,9 @@ use serde_json::{Map, Value};
 
 use super::control::editor_for_kind;
 use super::document::value_at;
+use super::products::{Product, replica_key};
 use super::typed::{DEFAULT, NONE, display_text, parse_input, parse_json};
-use super::{ControlState, Document, Scenario, labels, step_order};
+use super::{ControlState, Document, Scenario, Widget, labels, step_order};
 
 /// The form fields for all parameters at or below the dotted path `prefix`, such as `nodes.app` or `calls.lb->app`.
 ///
@@ -48,7 +49,8 @@ pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec
     let rules = original.challenge_rules();
     let editable_params = params
         .into_iter()
-        .filter(|(path, param)| is_editable(path, param) && !is_opaque_group(path, param));
+        .filter(|(path, param)| is_editable(path, param) && !is_opaque_group(path, param))
+        .filter(|(path, _)| !matches!(product_choice(path, &scenario_json), Some(Widget::Choice { options }) if options.len() == 1));
     editable_params
         .flat_map(|(path, mut param)| {
             if param.kind == Kind::Time && param.max >= SECONDS_PER_DAY {
@@ -74,6 +76,8 @@ fn field_state(
         display_text(param.kind, value_at(document, path).unwrap_or(&Value::Null))
     };
     let text = text_in(scenario_json);
+    let editor = product_choice(path, scenario_json)
+        .unwrap_or_else(|| editor_for_kind(param.kind, (param.min, param.max), &text));
     // An added group counts as one change, not as a change of each parameter.
     let (group, _) = path.rsplit_once('.').unwrap_or_default();
     let is_new = value_at(original_json, group).is_none();
@@ -81,7 +85,7 @@ fn field_state(
         name: path.to_owned(),
         label: labels::param_title(path),
         help: param.help.clone(),
-        editor: editor_for_kind(param.kind, (param.min, param.max), &text),
+        editor,
         original: if is_new { text.clone() } else { text_in(original_json) },
         text,
         optional: param.optional,
@@ -89,6 +93,14 @@ fn field_state(
         standard: None,
         labels: labels::default_labels(path, param),
     }
+}
+
+/// The list of the products that a node can be, if `path` is its `product`.
+fn product_choice(path: &str, scenario_json: &Value) -> Option<Widget> {
+    let kind = value_at(scenario_json, path.strip_suffix(".product")?)?["kind"].as_str()?;
+    let products = Product::all().iter().filter(|product| product.can_be(kind));
+    let ids = products.map(|product| product.id.clone());
+    Some(Widget::Choice { options: std::iter::once(NONE.to_owned()).chain(ids).collect() })
 }
 
 /// Parses the user's `text` and assigns it to the parameter `name`.
@@ -105,6 +117,13 @@ pub(super) fn assign_parameter(
         return document.set(steps, reordered_steps.map_err(to_issue)?);
     }
     let mut draft = document.clone();
+    if is_replica_count(document, &path) {
+        let count = Kind::Count.parse(text.trim()).map_err(to_issue)?;
+        draft.set(&path, Kind::Count.value(count))?;
+        validated_scenario(&draft)?;
+        *document = draft;
+        return Ok(());
+    }
     let scenario = create_parents(&mut draft, &path)?;
     let Some(param) = find_param(&scenario, &path) else {
         let scenario_json = scenario.write();
@@ -125,8 +144,10 @@ pub(super) fn assign_parameter(
         return set_without_defaults(document, &path, value);
     }
     // `parse` has already range-checked simple values. Objects, lists and counts given as text need a full validation.
-    let needs_validation =
-        value.is_object() || value.is_array() || param.kind == Kind::Count && value.is_string();
+    let needs_validation = value.is_object()
+        || value.is_array()
+        || param.kind == Kind::Count && value.is_string()
+        || param.name == "product";
     write_value(&mut draft, &scenario.write(), &path, value)?;
     if param.tag {
         drop_unsupported_fields(&mut draft, &path);
@@ -136,6 +157,12 @@ pub(super) fn assign_parameter(
     }
     *document = draft;
     Ok(())
+}
+
+/// True if `path` is the `replicas` of a store or a broker with a product, which can be set even while the node is unreplicated.
+fn is_replica_count(document: &Document, path: &str) -> bool {
+    let node = path.strip_prefix("nodes.").and_then(|rest| rest.split_once('.'));
+    node.is_some_and(|(name, key)| replica_key(&document.value()["nodes"][name]) == Some(key))
 }
 
 /// Parses `text` as the value of a map or list entry that is not itself a parameter, such as a node, call or handler.
@@ -331,8 +358,12 @@ pub(super) fn write_value(
     path: &str,
     value: Value,
 ) -> Result<(), Issue> {
-    let ancestors = path.match_indices('.').map(|(end, _)| &path[..end]);
-    if let Some(missing_parent) = ancestors.into_iter().find(|group| document.get(group).is_none())
+    let inheritance = document.inheritance();
+    // A product completes its own groups.
+    let is_missing =
+        |group: &&str| document.get(group).or(value_at(inheritance.json(), group)).is_none();
+    if let Some(missing_parent) =
+        path.match_indices('.').map(|(end, _)| &path[..end]).find(is_missing)
         && let Some(group) = value_at(scenario_json, missing_parent)
     {
         document.set(missing_parent, group.clone())?;
@@ -345,7 +376,8 @@ pub(super) fn write_value(
 /// Writes an explicit `null` for a removed optional parameter that would otherwise return to its default, such as a cache's `ttl`.
 fn write_explicit_null(document: &mut Document, path: &str) -> Result<(), Issue> {
     let param = document.scenario().ok().and_then(|scenario| find_param(&scenario, path));
-    if let Some(param) = param.filter(|param| param.optional && !param.default.is_null())
+    let is_inherited = document.inheritance().source_of(path).is_some();
+    if let Some(param) = param.filter(|it| it.optional && (is_inherited || !it.default.is_null()))
         && let Some((parent, _)) = path.rsplit_once('.')
         && let Some(Value::Object(mut fields)) = document.get(parent).cloned()
     {

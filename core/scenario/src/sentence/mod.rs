@@ -48,6 +48,8 @@ pub struct Sentence(Vec<Piece>);
 pub enum Piece {
     /// Plain words. They follow a space unless they start with punctuation.
     Words(Cow<'static, str>),
+    /// Words that keep their case at the start of a sentence, such as those that begin with `nginx`.
+    Verbatim(String),
     /// A verb that agrees with the name before it.
     Verb(Verb),
     /// A whole node.

@@ -67,6 +67,10 @@ impl Renderer {
     fn piece(&mut self, piece: &Piece, is_subject: bool) {
         match piece {
             Piece::Words(words) => self.words(words),
+            Piece::Verbatim(words) => {
+                self.needs_capital = false;
+                self.words(words);
+            }
             Piece::Verb(verb) => self.words(verb.form(self.is_plural)),
             Piece::Node(node) => self.node(node, is_subject),
             Piece::Replica { node, key, label } => {

@@ -2,6 +2,7 @@
 
 use netsplit_base::params::{Field, Issues};
 use netsplit_scenario::scenario::only_instance::{Instance, stops_only_instance};
+use netsplit_scenario::scenario::products::{Product, replica_key};
 use netsplit_scenario::scenario::value_at;
 use serde::{Deserialize, Serialize};
 
@@ -13,7 +14,7 @@ use crate::session::EditCommand;
 pub(super) const STORE_REPLICAS: &str = "replication.replicas";
 
 /// The keys of a node's replica count, of which a node has at most one.
-const REPLICA_KEYS: [&str; 3] = ["replicas", STORE_REPLICAS, "replicated.replicas"];
+pub(super) const REPLICA_KEYS: [&str; 3] = ["replicas", STORE_REPLICAS, "replicated.replicas"];
 
 /// The counts that cannot exceed the number of replicas.
 const QUORUM_KEYS: [&str; 2] = ["replication.read", "replication.write"];
@@ -132,8 +133,13 @@ impl DraftDesign {
 
     /// The key that sets a node's number of replicas, and that number.
     pub(super) fn replicas(&self, node: &str) -> Option<(&'static str, u32)> {
+        let json = &self.value["nodes"][node];
+        if Product::of(json).is_some_and(|product| product.is_managed) {
+            return None;
+        }
         let written = REPLICA_KEYS.into_iter().find_map(|key| Some((key, self.count(node, key)?)));
-        written.or((self.node_kind(node) == Ok("store")).then_some((STORE_REPLICAS, 1)))
+        let unwritten = replica_key(json).or((json["kind"] == "store").then_some(STORE_REPLICAS));
+        written.or(unwritten.map(|key| (key, 1)))
     }
 
     /// Sets a count. A store's second replica is a follower, and quorums and zones shrink with the replicas.
@@ -142,7 +148,8 @@ impl DraftDesign {
         let text = count.to_string();
         if key == STORE_REPLICAS {
             let label = self.node_label(part);
-            if self.count(part, key).is_none() {
+            if self.count(part, key).is_none() && replica_key(&self.value["nodes"][part]).is_none()
+            {
                 design = design.with_setting(part, "replication.mode", "leader-follower")?;
                 design.report(format!("{label} now uses leader-follower replication."));
             }

@@ -3,11 +3,12 @@
 use netsplit_base::params::Issues;
 use netsplit_scenario::challenge::Locks;
 use netsplit_scenario::scenario::phrase::{region_title, scope_title};
+use netsplit_scenario::scenario::products::Product;
 use netsplit_scenario::scenario::{ControlState, Document, Kind, Widget, parameters};
 use serde::{Deserialize, Serialize};
 
 use super::DraftDesign;
-use super::adjustment::{Adjustment, STORE_REPLICAS, part_path};
+use super::adjustment::{Adjustment, REPLICA_KEYS, STORE_REPLICAS, part_path};
 use super::regions::region_of;
 use super::steps::StepCall;
 use super::zones::zones_of;
@@ -234,6 +235,7 @@ impl Builder<'_> {
             let entries = &WORKLOAD[..WORKLOAD.len() - usize::from(has_types)];
             self.add(node, &format!("workload.{node}"), entries);
         } else {
+            self.add_product(node, kind);
             entries.extend(if kind == "service" { SERVICE } else { NODE });
         }
         let is_saga =
@@ -259,6 +261,23 @@ impl Builder<'_> {
             self.add_request_types(node);
         }
         Ok(())
+    }
+
+    /// The choice of a product, and a button for the one that the node's label mentions.
+    fn add_product(&mut self, node: &str, kind: &str) {
+        if self.locks.is_some() {
+            return;
+        }
+        self.add(node, &part_path(node), &[("product", "Product", Style::Choice)]);
+        let is_generic = self.design.value["nodes"][node]["product"].is_null();
+        if let Some(product) =
+            Product::mentioned_in(&self.design.node_label(node), kind).filter(|_| is_generic)
+        {
+            let choose = Adjustment::Set("product".to_owned(), product.id.clone());
+            let offer =
+                button(&format!("Use the defaults of {}", product.name), node, Some(choose));
+            self.form.fields.push(FormField::Buttons("Suggested".to_owned(), vec![offer]));
+        }
     }
 
     fn add_regions(&mut self, node: &str, is_client: bool) -> Result<(), Issues> {
@@ -328,16 +347,21 @@ impl Builder<'_> {
     fn add(&mut self, part: &str, parent: &str, entries: &[Entry<'_>]) {
         let document = &self.design.original;
         let listed = parameters(document, document, parent);
-        for entry @ (key, label, _) in entries {
+        let inheritance = document.inheritance();
+        for &(key, label, style) in entries {
             let path = format!("{parent}.{key}");
+            let source = inheritance.source_of(&path).filter(|_| key != "replication.mode");
+            let label =
+                &*source.map_or(label.to_owned(), |it| format!("{label} ({} default)", it.name));
+            let entry = &(key, label, style);
             let field = match listed.iter().find(|control| control.name == path) {
                 _ if !self.is_editable(&path) => None,
                 // The users of an open loop are rarely set.
-                Some(control) if *key == "users" && control.optional => None,
+                Some(control) if key == "users" && control.optional => None,
                 Some(control) => self.field(part, entry, control.clone()),
-                None => {
-                    (*key == STORE_REPLICAS).then(|| stepper(part, (key, label), 1.0, (1.0, 2.0)))
-                }
+                None => REPLICA_KEYS[1..]
+                    .contains(&key)
+                    .then(|| stepper(part, (key, label), 1.0, (1.0, 2.0))),
             };
             self.form.fields.extend(field);
         }

@@ -57,7 +57,13 @@ impl DraftDesign {
         for (from, to) in routes.iter().filter(|route| !old_routes.contains(route)) {
             let is_redirected =
                 old_routes.iter().any(|old| old.0 == *from && !routes.contains(old));
-            if is_redirected || matches!(self.node_kind(from)?, "broker" | "projection") {
+            let has_limit = calls
+                .get(&format!("{from}->{to}"))
+                .is_some_and(|it| it.timeout.or(it.deadline).is_some());
+            if is_redirected
+                || has_limit
+                || matches!(self.node_kind(from)?, "broker" | "projection")
+            {
                 continue;
             }
             let inbound = calls.iter().filter(|(name, _)| name.ends_with(&format!("->{from}")));

@@ -12,6 +12,7 @@ a database has followers:
   cases:
     - { given: &crash { faults: [{ fault: crash, target: "leader:db", at: 3s }] }, set: { timeout: 5s }, lowers: availability }
     - { given: *crash, set: { replicas: 1 }, lowers: availability }
+    - { given: *crash, set: { calls.users->db.failover_wait: 5s }, raises: availability }
     - { given: { <<: *crash, workload.users.mix.keys: 1000 }, set: { acknowledge: sync }, lowers: writes_lost }
     - { set: { heartbeat: 20ms }, raises: messages }
     - { set: { reads: any }, raises: stale_reads }
@@ -29,6 +30,7 @@ a single store restarts:
     nodes: { users: { kind: client }, db: { kind: store, fsync: exp(30ms), replication: { mode: single } } }
   cases:
     - { set: { replication.durability: memory }, lowers: mean }
+    - { given: { replication.durability: memory, faults: [{ fault: crash, target: db, at: 5s, duration: 1s }] }, set: { flush_interval: 3s }, raises: writes_lost }
     - { given: &retries { calls.users->db: { timeout: 50ms, retry: { attempts: 3 } } }, set: { replication.idempotency: {} }, lowers: duplicates }
     - { given: { <<: *retries, kind: database }, set: { idempotency: {} }, lowers: duplicates }
 

@@ -5,7 +5,7 @@ use netsplit_scenario::scenario::{ControlState, Document, Widget, parameters};
 /// The client, node, call and fault keys that the inspector shows first, in display order.
 #[rustfmt::skip]
 const PRIMARY_KEYS: &[&str] = &[
-    "at", "lasts", "rate", "users", "reads", "mode", "replicas", "hit_ratio", "work", "read", "write", "timeout",
+    "product", "at", "lasts", "rate", "users", "reads", "mode", "replicas", "hit_ratio", "work", "read", "write", "timeout",
 ];
 
 /// The maximum number of primary parameters per key. Additional service times and timeouts stay with their handler or call.

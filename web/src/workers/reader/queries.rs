@@ -127,7 +127,11 @@ impl Query for Parameters {
         let paths = controls.into_iter().flatten().map(|control| &control["path"]);
         let mut groups: Vec<_> = groups.filter(|group| !group.is_empty()).collect();
         let primary = primary::extract_primary(&mut groups, &self.calls, &current, &original);
+        let inheritance = current.inheritance();
         let provenance_entry = |state: &ControlState| {
+            if let Some(product) = inheritance.source_of(&state.name) {
+                return Some((state.name.clone(), format!("{} default", product.name)));
+            }
             let mark = provenance(&current, &state.name)?.write();
             Some((state.name.clone(), mark.as_str()?.to_owned()))
         };
@@ -157,7 +161,7 @@ pub struct Listing {
     pub groups: Vec<Vec<ControlState>>,
     /// Paths of the parameters that are controls.
     pub controls: Vec<String>,
-    /// Each parameter's path with `measured`, `declared` or `assumed`; empty if the scenario records no provenance.
+    /// The paths of parameters, each with the product whose default it has, or with `measured`, `declared` or `assumed`.
     pub provenance: Vec<(String, String)>,
 }
 

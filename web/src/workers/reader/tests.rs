@@ -29,7 +29,7 @@ fn parameters_include_their_original_values() {
     let changed: Vec<_> = changed.map(|control| [&control.original, &control.text]).collect();
     assert_eq!(changed, [["5", "7"]]);
     let primary_labels: Vec<_> = listing.primary.iter().map(|control| &control.label).collect();
-    assert_eq!(primary_labels, ["Replicas", "Service time", "Timeout (A \u{2192} B)"]);
+    assert_eq!(primary_labels, ["Product", "Replicas", "Service time", "Timeout (A \u{2192} B)"]);
 }
 
 #[test]

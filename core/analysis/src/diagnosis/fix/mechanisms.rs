@@ -85,7 +85,7 @@ const OVERLOAD: &[Cure] = &[
 /// The cures for a replica that does not answer.
 #[rustfmt::skip]
 const SILENCE: &[Cure] = &[
-    ReplicatedLog, ShortSession, Spread, FastFailover, LeaderAsReader, AttemptTimeout, HealthCheck, Ejection, LeastOutstanding, Hedging, FreshEndpoints, Redundancy, OwnFallback, Fallback,
+    MissOnError, ReplicatedLog, ShortSession, Spread, FastFailover, LeaderAsReader, AttemptTimeout, HealthCheck, Ejection, LeastOutstanding, Hedging, FreshEndpoints, Redundancy, OwnFallback, Fallback,
 ];
 
 /// The cures of a mechanism, other than a new value for one of its settings. Each applies only to some designs.
@@ -127,7 +127,7 @@ fn of_mechanism<T: Column>(mechanism: Mechanism) -> &'static [T] {
         M::Minority | M::ReplicaDown => return of_delay(Delay::NoQuorum),
         M::NoInstance => (&[ShallowReadiness, StartupProbe, BoundedMemory, PanicThreshold, SurgeRollout, FreshEndpoints, Spread, Redundancy, Fallback], FAILOVER_SETTINGS),
         M::Down | M::Crashed => (&[
-            ReplicatedLog, StartupProbe, BoundedMemory, GracefulShutdown, SurgeRollout, Readiness, ShortSession, Spread,
+            MissOnError, ReplicatedLog, StartupProbe, BoundedMemory, GracefulShutdown, SurgeRollout, Readiness, ShortSession, Spread,
             LeaderAsReader, SecondAttempt, FastFailover, Reconnect, HealthCheck, FreshEndpoints, Redundancy, OwnFallback, Fallback, PatientRetry,
         ], FAILOVER_SETTINGS),
         M::Killed => (&[StartupProbe, ShallowLiveness], &[]),
@@ -211,7 +211,7 @@ fn of_delay<T: Column>(delay: Delay) -> &'static [T] {
         D::Partition | D::Downtime | D::Pause | D::FailedAttempt => (SILENCE, &[]),
         D::Admission => (&[AttemptTimeout, Permits, RateLimit], &[Decisive(Call, "bulkhead.permits"), Decisive(Call, "limit.rate"), CALL_TIMEOUT]),
         D::Connection => (&[SmallerPools, PoolQuota, AttemptTimeout, Connections], &[Decisive(Call, "connections.size")]),
-        D::Backoff => (&[Ejection], &[Relevant(Call, "retry.backoff"), Decisive(Call, "retry.base"), Decisive(Call, "retry.cap")]),
+        D::Backoff => (&[MissOnError, Ejection], &[Relevant(Call, "retry.backoff"), Decisive(Call, "retry.base"), Decisive(Call, "retry.cap")]),
         D::HedgeDelay => (&[Hedging], &[Relevant(Call, "hedge.after")]),
         D::Disk => (&[MajorityQuorums, Pipelining], &[Decisive(Node, "fsync")]),
         D::Replica | D::Replication => (&[MajorityQuorums, SpeculativeReads, Pipelining, LeaseReads, DrainRegion], &[

@@ -1,13 +1,14 @@
 //! The limits within which an engineer would accept a change. They need no run of it.
 //!
 //! - It changes at most two nodes. The calls to a node count as part of it, and idempotency is free.
-//! - It leaves external nodes, and the calls that they make, as they are.
+//! - It leaves external nodes, and the calls that they make, as they are. Of a managed service, it changes only what a customer can.
 //! - Each new value lies in its setting's usual range.
 //! - If the design is healthy without its triggers, no timeout grows more than fourfold.
 //! - No timeout is raised above the timeout of an enclosing call.
 //! - A failover timeout spans several round trips between the replicas. `trials` tests the margin of other times by a rerun.
 
 use netsplit_base::params::Kind;
+use netsplit_scenario::scenario::products::Product;
 use netsplit_scenario::scenario::settings::{Setting, Tuning};
 use netsplit_scenario::scenario::value_at;
 use serde_json::Value;
@@ -81,6 +82,9 @@ impl Restraint {
     pub(super) fn range(&self, path: &str) -> [f64; 2] {
         let setting = Setting::in_design(&self.original, path);
         let [min, max] = setting.and_then(|it| it.usual).unwrap_or([0.0, f64::INFINITY]);
+        let floor = Product::owning(&self.original, path)
+            .and_then(|(product, _, key)| magnitude(product.adjustable.as_ref()?.minima.get(key)?));
+        let min = floor.map_or(min, |floor| min.max(floor));
         match setting.map(|setting| setting.tuning) {
             Some(Tuning::Timeout) if self.is_healthy => {
                 [min, self.old(path).map_or(max, |old| max.min(MAX_TIMEOUT_GROWTH * old))]

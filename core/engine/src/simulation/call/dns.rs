@@ -36,7 +36,7 @@ impl Simulation {
     }
 
     /// The index of the callee's current primary replica, if it has one.
-    fn current_primary(&self, route: u16) -> Option<u32> {
+    pub(super) fn current_primary(&self, route: u16) -> Option<u32> {
         let route = &self.shape.routes[route as usize];
         let traits = &self.shape.traits[route.to as usize];
         let first_process = self.shape.topology.nodes[route.to as usize].first;

@@ -14,6 +14,7 @@ mod deadline;
 mod discovery;
 mod dns;
 mod eject;
+mod failover;
 mod gates;
 mod health_check;
 mod hedge;
@@ -96,7 +97,12 @@ impl Simulation {
         if is_past_deadline {
             return self.finish_call(id, Outcome::Timeout, 0);
         }
-        if call.attempt > 0
+        if let Some(limit) = self.settings.routes[route as usize].failover_wait
+            && self.waits_for_leader(id, limit)
+        {
+            return;
+        }
+        if let Some(call) = self.calls.get(id).filter(|call| call.attempt > 0)
             && let Some(tickets) = self.policies.release_slot(id, call)
         {
             return self.pass_gates(id, tickets, 0);

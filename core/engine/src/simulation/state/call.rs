@@ -29,6 +29,8 @@ pub(crate) struct Call {
     pub(crate) redirections: u16,
     /// The number of the attempt that follows the latest redirect; 0 if there was none.
     pub(crate) redirected_attempt: u16,
+    /// The number of times that the call has found no leader, and waited.
+    pub(crate) leader_polls: u16,
     /// The callee instance that received the latest attempt.
     pub(crate) callee: u32,
     pub(crate) in_flight: InFlightAttempts,
@@ -283,6 +285,7 @@ impl Call {
             attempt: 0,
             redirections: 0,
             redirected_attempt: 0,
+            leader_polls: 0,
             callee,
             in_flight: InFlightAttempts::default(),
             at_gate: None,

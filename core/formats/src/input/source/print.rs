@@ -18,7 +18,7 @@ const SECTION_ORDER: &[&str] = &[
 /// The keys that identify a map, and therefore come first.
 #[rustfmt::skip]
 const LEADING_KEYS: &[&str] = &[
-    "text", "kind", "fault", "mode", "loop", "name", "label", "want", "work", "call", "target", "at", "for", "from", "to", "rate", "replicas",
+    "text", "kind", "product", "fault", "mode", "loop", "name", "label", "want", "work", "call", "target", "at", "for", "from", "to", "rate", "replicas",
     "timeout", "min", "least",
 ];
 

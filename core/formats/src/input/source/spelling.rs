@@ -1,5 +1,6 @@
 //! Preserves the user's spelling of keys and values, which a [`Document`] normalizes.
 
+use netsplit_scenario::scenario::products::restore_shorthands;
 use netsplit_scenario::scenario::{Document, canonical_key, canonical_path};
 use netsplit_scenario::scenario::{standard_entry, standardized};
 use serde_json::{Map, Value};
@@ -12,6 +13,7 @@ pub(super) fn restore_spellings(written: &Value, before: &Value, after: &Value) 
     let naming_context = (written != before || standardized(before) == *before).then_some(after);
     let mut target =
         SpellingRestorer(before, naming_context).restore_value(&[], written, before, after);
+    restore_shorthands(written, &mut target);
     // A changed `kind` or `mode` may reject an existing alias. The second iteration replaces only the rejected aliases.
     for _ in 0..2 {
         let Ok(parsed) = Document::from_value(target.clone()) else {

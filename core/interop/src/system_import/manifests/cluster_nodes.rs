@@ -1,10 +1,10 @@
 //! The replication settings that stand for each clustered product.
 
+use netsplit_scenario::scenario::products;
 use serde_json::{Value, json};
 
 use super::cluster_options::ClusterOptions;
 use super::images::Product;
-use crate::products::node_defaults;
 
 /// What the manifests declare about a cluster.
 pub(super) struct DeclaredCluster<'a> {
@@ -102,15 +102,12 @@ fn mongodb(cluster: &mut DeclaredCluster<'_>) -> ClusterNode {
     // The default write concern is `w: 1` if a majority write would need every member with data.
     if cluster.arbiters > 0 && (2..=voting_majority).contains(&cluster.members) {
         return ClusterNode::store(
-            json!({ "mode": "leader-follower", "timeout": "10s", "heartbeat": "2s" }),
+            defaults(Product::MongoDb, Some("leader-follower")),
             "Its default write concern is `w: 1`, so it is simulated as an asynchronous leader-follower store. One failover monitor stands in for the election.",
         );
     }
     ClusterNode::store(
-        json!({
-            "mode": "raft", "election_timeout": "10s", "election_spread": "1500ms", "heartbeat": "2s",
-            "pre_vote": true, "check_quorum": true, "reads": "leader-local", "first_leader": 1,
-        }),
+        defaults(Product::MongoDb, Some("raft")),
         "It is simulated as a Raft store with a replica set's default timeouts, majority writes and reads from the primary.",
     )
 }
@@ -135,7 +132,7 @@ fn cassandra(cluster: &mut DeclaredCluster<'_>) -> ClusterNode {
     let quorums =
         json!({ "replicas": replicas, "read": quorum, "write": quorum, "write_back": true });
     let mut node = ClusterNode::store(
-        merged(defaults(Product::Cassandra), &quorums),
+        merged(defaults(Product::Cassandra, Some("quorum")), &quorums),
         "It is simulated as a quorum store with QUORUM reads and writes. Its replication factor is up to 3, unless a command declares it.",
     );
     node.declare("replicas", factor);
@@ -154,7 +151,7 @@ fn kafka(cluster: &mut DeclaredCluster<'_>) -> ClusterNode {
     let min_in_sync = options.take("min_insync_replicas", 1..=replicas);
     let mut node = ClusterNode {
         key: "replicated",
-        settings: merged(defaults(Product::Kafka), &json!({ "replicas": replicas })),
+        settings: merged(defaults(Product::Kafka, None), &json!({ "replicas": replicas })),
         declared: Vec::new(),
         is_truncated: factor.is_none() && cluster.members > MAX_REPLICAS,
         assumptions: match factor {
@@ -184,12 +181,12 @@ fn kafka(cluster: &mut DeclaredCluster<'_>) -> ClusterNode {
     node
 }
 
-/// The product's default replication settings.
-fn defaults(product: Product) -> Value {
-    let mut defaults = node_defaults().into_iter();
-    let entry = defaults
-        .find(|entry| entry.product == product.name() && entry.part.starts_with("replicat"));
-    entry.map_or_default(|entry| entry.value)
+/// The product's default replication settings in a mode, or those of its log.
+fn defaults(product: Product, mode: Option<&str>) -> Value {
+    let all = products::Product::documented().into_iter();
+    let mut defaults = all.filter(|it| it.name == product.name()).flat_map(|it| it.defaults);
+    let entry = defaults.find(|it| it.part.starts_with("replicat") && it.mode() == mode);
+    entry.and_then(|entry| entry.value).unwrap_or_default()
 }
 
 fn merged(mut settings: Value, overrides: &Value) -> Value {
@@ -201,7 +198,7 @@ fn merged(mut settings: Value, overrides: &Value) -> Value {
 
 /// The cluster starts with a leader, because the real one is already running.
 fn raft_settings(product: Product, members: u64) -> Value {
-    let mut settings = merged(defaults(product), &json!({ "first_leader": 1 }));
+    let mut settings = merged(defaults(product, Some("raft")), &json!({ "first_leader": 1 }));
     if members == 1
         && let Some(keys) = settings.as_object_mut()
     {

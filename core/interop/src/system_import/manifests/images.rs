@@ -149,6 +149,10 @@ impl Workload {
             && !format!("{} {}", base_name(image), self.id.name).contains("memcache");
         let command = format!("{} {}", command[0], command[1]);
         self.duty = Duty::infer(&self.id.name, base_name(image), &command);
+        let runs_celery = matches!(self.duty, Duty::Worker(_))
+            && contains_keyword(&command, &["celery", "celeryd"]);
+        self.task_queue = runs_celery.then_some("celery");
+        base_name(image).clone_into(&mut self.image_name);
         self.code = Some(image.to_owned()).filter(|image| !image.is_empty());
     }
 }

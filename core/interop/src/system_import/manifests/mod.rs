@@ -32,6 +32,7 @@ mod kubernetes;
 mod lag;
 mod matching;
 mod pod;
+mod products;
 mod queues;
 mod read;
 mod resources;

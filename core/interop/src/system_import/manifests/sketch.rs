@@ -47,6 +47,7 @@ impl DeclaredSystem {
             self.add_node(&mut draft, id, &calls);
         }
         self.add_ensembles(&mut draft);
+        self.add_products(&mut draft);
         let entry_node = entry.and_then(|id| {
             let split = self.traffic_splits.iter().find(|split| split.workloads.contains(&id));
             split.map(|split| split.balancer_node.clone()).or(self.workloads[id].node_name.clone())
@@ -77,7 +78,10 @@ impl DeclaredSystem {
                 .filter(|id| self.workloads[**id].role == Role::Service);
             let stores = groups.iter().flatten().filter(|id| self.is_store(**id));
             for (from, to) in stores.filter_map(|to| node(from).zip(node(to))) {
-                draft.set(&format!("calls.{from}->{to}.retry.attempts"), json!(3), Assumed);
+                // A product brings the retries of its driver.
+                if draft.scenario["nodes"][&to]["product"].is_null() {
+                    draft.set(&format!("calls.{from}->{to}.retry.attempts"), json!(3), Assumed);
+                }
             }
             call_pairs.extend(callees.filter_map(|to| node(from).zip(node(to))));
         }

@@ -55,6 +55,10 @@ pub(super) struct Workload {
     pub(super) kind: String,
     pub(super) role: Role,
     pub(super) product: Option<Product>,
+    /// The base name of its image, which may name a product.
+    pub(super) image_name: String,
+    /// The id of the product whose worker its command runs.
+    pub(super) task_queue: Option<&'static str>,
     /// True if the workload runs Redis Sentinel, and stores no data.
     pub(super) is_sentinel: bool,
     /// True for Redis and compatible caches, which can also hold a job queue.

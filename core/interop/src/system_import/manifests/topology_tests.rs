@@ -47,7 +47,14 @@ fn users_reach_a_worker_through_the_proxy_the_server_and_the_queue() {
   db: {image: postgres}",
     );
     assert_eq!(entry(&model), "nginx");
-    assert_eq!(*node(&model, "nginx"), json!({ "kind": "balancer", "to": { "web": 1 } }));
+    assert_eq!(
+        *node(&model, "nginx"),
+        json!({ "kind": "balancer", "product": "nginx", "label": "nginx", "to": { "web": 1 } })
+    );
+    assert_eq!(
+        ["kv", "db", "web"].map(|name| node(&model, name)["product"].as_str()),
+        [Some("celery"), Some("postgresql"), None]
+    );
     assert_eq!(calls(&model, "web"), json!([{ "call": "db" }, { "publish": "kv", "to": "kv" }]));
     assert_eq!(*consumers(&model, "kv"), json!(["jobs"]));
     assert_eq!(calls(&model, "jobs"), json!([{ "call": "db" }]));

@@ -159,11 +159,7 @@ fn invalid_consumer_groups_are_rejected() {
     for (path, value, message) in [
         ("nodes.events.topics.jobs.delivery", json!("queue"), "set `delivery` to log"),
         ("nodes.worker.registers", Value::Null, "found none from worker"),
-        (
-            "calls.events->worker.retry",
-            json!({ "attempts": 3 }),
-            "not supported on a call to a consumer group",
-        ),
+        ("calls.events->worker.hedge", json!({}), "not supported on a call to a consumer group"),
         (
             "calls.users->shop.discovery",
             json!({ "registry": "events" }),

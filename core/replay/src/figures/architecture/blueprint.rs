@@ -7,7 +7,6 @@ use netsplit_engine::plan::Plan;
 use netsplit_scenario::node_kinds::call_purpose::{CallPurpose, call_purposes};
 use netsplit_scenario::node_kinds::{self, contract::NodeContext};
 use netsplit_scenario::scenario::phrase::{Phrase, Role, StepRole};
-use netsplit_scenario::scenario::policy_phrases;
 use netsplit_scenario::scenario::{Balance, Document, Scenario};
 use serde::{Deserialize, Serialize};
 
@@ -75,6 +74,7 @@ impl Blueprint {
     /// Like [`Self::of`], for a caller that has the document's scenario.
     pub fn of_parsed(document: &Document, scenario: &Scenario, plan: Option<&Plan>) -> Self {
         let mut parts = Vec::new();
+        let inheritance = document.inheritance();
         for (name, node) in &scenario.nodes {
             let written = &document.value()["nodes"][name];
             let mut role =
@@ -87,6 +87,10 @@ impl Blueprint {
                 !(fact.setting.as_deref() == Some(Phrase::THREADS)
                     && (is_external || is_default(fact)))
             });
+            let product = node.common.product.map(|product| &product.0.name);
+            let is_unnamed =
+                |name: &&String| !node.common.label.iter().any(|it| it.contains(*name));
+            role.facts.splice(0..0, product.filter(is_unnamed).map(|name| Phrase::new(name)));
             let defaults = role.facts.iter().filter(|fact| is_default(fact)).cloned().collect();
             let (name, settings) = (name.clone(), written.to_string());
             parts.push(LabelledPart {
@@ -107,7 +111,10 @@ impl Blueprint {
             let stays_local = call.is_some_and(|call| call.balance == Balance::Nearest);
             parts.push(LabelledPart {
                 is_call: true,
-                role: Role { facts: call.map_or_default(policy_phrases), ..Role::default() },
+                role: Role {
+                    facts: call.map_or_default(|it| inheritance.call_phrases(&name, it)),
+                    ..Role::default()
+                },
                 call: CallDesign {
                     purpose: facts,
                     users,

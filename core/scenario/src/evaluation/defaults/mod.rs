@@ -22,6 +22,7 @@ use crate::assumptions::custom_document;
 use crate::cause::{Cause, Delay, Factor, Family, Mechanism};
 use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::document::value_at;
+use crate::scenario::products::Inheritance;
 use crate::scenario::typed::input_text;
 use crate::scenario::{Document, Scenario};
 pub(crate) use elections::first_election_end;
@@ -50,6 +51,8 @@ struct Finding {
 struct Context<'a> {
     facts: &'a EvaluationContext<'a>,
     document: &'a Document,
+    /// The default of a product counts as written.
+    inheritance: Inheritance<'a>,
     scenario: &'a Scenario,
     replan: Replan,
     settings_of: SettingsLookup,
@@ -62,7 +65,7 @@ impl Context<'_> {
     }
 
     fn written_value(&self, path: &str) -> Option<&Value> {
-        value_at(self.document.value(), path)
+        value_at(self.inheritance.json(), path)
     }
 
     /// The value in effect at a path, written or not.
@@ -178,7 +181,14 @@ pub fn default_notices(
     if let Some(document) = custom_document(facts.plan)
         && let Ok(scenario) = &document.scenario()
     {
-        let context = Context { facts, document, scenario, replan, settings_of };
+        let context = Context {
+            facts,
+            document,
+            inheritance: document.inheritance(),
+            scenario,
+            replan,
+            settings_of,
+        };
         let symptoms = Symptom::all(facts, summary);
         let mut trials = 0..MAX_TRIALS;
         for symptom in &symptoms {

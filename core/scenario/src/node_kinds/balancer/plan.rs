@@ -10,21 +10,6 @@ use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::phrase::Role;
 use crate::scenario::{Arm, Step, Steps};
 
-/// The balancer's callees, excluding service registries.
-fn backends(site: NodeContext<'_>) -> impl Iterator<Item = &str> {
-    let call_keys = site.scenario.calls.keys();
-    call_keys
-        .filter_map(|key| key.split_once("->"))
-        .filter(move |(caller, _)| *caller == site.name)
-        .map(|(_, callee)| callee)
-        .filter(move |callee| !is_registry(site, callee))
-}
-
-fn is_registry(site: NodeContext<'_>, name: &str) -> bool {
-    let traits = site.traits_of(name);
-    traits.is_some_and(|traits| traits.is_registry)
-}
-
 impl NodeKind for Balancer {
     fn traits(&self) -> Capabilities {
         Capabilities { forwards: true, ..Capabilities::default() }
@@ -42,20 +27,12 @@ impl NodeKind for Balancer {
         Subtitle::new(processes, &["load balancer"])
     }
 
-    fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
-        if self.to.is_empty() {
-            backends(site).map(str::to_owned).collect()
-        } else {
-            self.to.keys().cloned().collect()
-        }
-    }
-
     fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         if !self.to.is_empty() {
             return self.check_pools(site, &path.child("to"), issues);
         }
         let path = Path::root().child("calls");
-        let callees: Vec<_> = backends(site).collect();
+        let callees = site.scenario.callees(site.name);
         if callees.len() != 1 {
             let callee_count = callees.len();
             let name = site.name;
@@ -98,7 +75,11 @@ impl Balancer {
     /// requests.
     fn forwarding_step(&self, site: NodeContext<'_>) -> Option<Step> {
         if self.to.is_empty() {
-            return backends(site).next().map(|backend| Step::Call(backend.to_owned()));
+            return site
+                .scenario
+                .callees(site.name)
+                .pop()
+                .map(|backend| Step::Call(backend.to_owned()));
         }
         let arm = |(pool, weight): (&String, &Weight)| Arm {
             weight: weight.0,

@@ -242,11 +242,6 @@ impl NodeKind for Broker {
         topic.map_or(&[], |topic| &topic.to)
     }
 
-    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
-        let topics = self.topics.values();
-        topics.flat_map(|topic| topic.to.iter().cloned()).collect()
-    }
-
     fn messages(&self) -> &'static [MessageKind] {
         &[MessageKind::Event, MessageKind::Success, MessageKind::Failure]
     }
@@ -391,22 +386,21 @@ fn check_group(site: NodeContext<'_>, topic: &Topic, path: &Path, issues: &mut I
             issues.add(path, problem);
         }
         let route = format!("{}->{name}", site.name);
-        if site.scenario.calls.get(&route).is_some_and(picks_instance_or_retries) {
+        if site.scenario.calls.get(&route).is_some_and(picks_instance) {
             let path = Path::root().child("calls").child(&route);
-            let problem = "`dns`, `hedge`, `outlier_detection`, `health_check`, `discovery` and `retry` are not supported on a call to a consumer group, because the broker redelivers each event to its partition's owner; remove them";
+            let problem = "`dns`, `hedge`, `outlier_detection`, `health_check` and `discovery` are not supported on a call to a consumer group, because the broker redelivers each event to its partition's owner; remove them";
             issues.add(&path, problem);
         }
     }
 }
 
-/// True if the policies of a call choose the process, or send more than one attempt.
-fn picks_instance_or_retries(call: &Call) -> bool {
+/// True if the policies of a call choose the process.
+fn picks_instance(call: &Call) -> bool {
     call.dns.is_some()
         || call.hedge.is_some()
         || call.eject.is_some()
         || call.health_check.is_some()
         || call.discovery.is_some()
-        || call.retry.attempts > 1
 }
 
 impl MachineSettings for Settings {

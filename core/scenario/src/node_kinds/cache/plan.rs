@@ -139,10 +139,6 @@ impl NodeKind for Cache {
         ]
     }
 
-    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
-        self.store.iter().cloned().collect()
-    }
-
     fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         if self.in_process {
             return self.check_in_process(site, path, issues);

@@ -46,11 +46,6 @@ impl NodeKind for Client {
         Subtitle::new(None, &["client"])
     }
 
-    fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
-        let workload = site.scenario.workload.get(site.name);
-        workload.map(|workload| workload.target().to_owned()).into_iter().collect()
-    }
-
     fn check(&self, site: NodeContext<'_>, _: &Path, issues: &mut Issues) {
         let path = Path::root().child("workload").child(site.name);
         let Some(workload) = site.scenario.workload.get(site.name) else {

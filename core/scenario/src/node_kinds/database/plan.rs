@@ -166,10 +166,6 @@ impl NodeKind for Database {
         }
     }
 
-    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
-        self.outbox.iter().map(|outbox| outbox.to.clone()).collect()
-    }
-
     fn publishes(&self) -> Vec<&str> {
         let outbox = self.outbox.iter();
         outbox.map(|outbox| outbox.publish.as_str()).collect()

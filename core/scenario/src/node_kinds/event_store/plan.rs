@@ -144,10 +144,6 @@ impl NodeKind for Projection {
         Subtitle::new(processes, &["projection"])
     }
 
-    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
-        vec![self.follows.clone()]
-    }
-
     fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let nodes = site.scenario.nodes.iter();
         let stores = nodes.filter(|(_, node)| matches!(node.kind, Kind::EventStore(_)));

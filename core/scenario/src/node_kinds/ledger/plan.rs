@@ -121,10 +121,6 @@ impl NodeKind for Ledger {
         Subtitle::new(None, &["ledger", &format!("rule {}", self.rule.word())])
     }
 
-    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
-        self.tells.iter().map(|outbox| outbox.to.clone()).collect()
-    }
-
     fn publishes(&self) -> Vec<&str> {
         let topics = self.tells.iter().flat_map(LedgerEvents::topics);
         topics.map(|(_, topic)| topic).collect()

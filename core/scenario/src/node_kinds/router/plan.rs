@@ -51,10 +51,6 @@ impl NodeKind for Router {
         &[MessageKind::Prepare, MessageKind::Acknowledge, MessageKind::Commit]
     }
 
-    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
-        self.shards.clone()
-    }
-
     fn shards(&self) -> &[String] {
         &self.shards
     }

@@ -129,6 +129,17 @@ impl Eq for ServiceStep {}
 impl Eq for DatabaseStep {}
 
 impl Orchestrator {
+    /// False for a commit protocol, whose messages take no call policies.
+    pub(crate) fn is_saga(&self) -> bool {
+        self.protocol == Protocol::Saga
+    }
+
+    /// All nodes that may receive this orchestrator's commands.
+    pub(crate) fn participants(&self) -> impl Iterator<Item = &str> {
+        let step_participants = self.steps.iter().map(SagaStep::participant);
+        step_participants.chain(self.shards.iter().map(String::as_str))
+    }
+
     /// The number of replicas.
     pub(crate) fn replica_count(&self) -> u32 {
         self.replicas.unwrap_or(self.copies)
@@ -173,6 +184,14 @@ pub enum SagaStep {
 }
 
 impl SagaStep {
+    /// The service that compensates the step, if there is one.
+    pub(crate) fn compensator(&self) -> Option<&str> {
+        match self {
+            Self::Call(step) => step.compensate.as_deref(),
+            Self::Debit(_) | Self::Credit(_) | Self::Action(_) | Self::Transaction(_) => None,
+        }
+    }
+
     /// The node that performs the step.
     pub fn participant(&self) -> &str {
         match self {

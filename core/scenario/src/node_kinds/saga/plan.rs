@@ -87,12 +87,8 @@ impl NodeKind for Orchestrator {
     }
 
     fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
-        let compensators = self.steps.iter().filter_map(SagaStep::compensator);
-        self.participants()
-            .chain(self.routed_shards(site))
-            .chain(compensators)
-            .map(str::to_owned)
-            .collect()
+        let callees = site.scenario.callees(site.name).into_iter();
+        callees.chain(self.routed_shards(site)).map(str::to_owned).collect()
     }
 
     fn endpoint_calls(&self) -> Vec<(&String, &String)> {
@@ -179,8 +175,7 @@ impl NodeKind for Participant {
     }
 
     fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
-        let dependencies = self.call.iter().chain(&self.store).map(String::as_str);
-        peers(site).chain(dependencies).map(str::to_owned).collect()
+        peers(site).chain(site.scenario.callees(site.name)).map(str::to_owned).collect()
     }
 
     fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
@@ -226,12 +221,6 @@ impl NodeKind for Participant {
 }
 
 impl Orchestrator {
-    /// All nodes that may receive this orchestrator's commands.
-    fn participants(&self) -> impl Iterator<Item = &str> {
-        let step_participants = self.steps.iter().map(SagaStep::participant);
-        step_participants.chain(self.shards.iter().map(String::as_str))
-    }
-
     /// The shards behind the routers that 2PC steps name. A saga has none, because its calls go through the router.
     fn routed_shards<'a>(&'a self, site: NodeContext<'a>) -> impl Iterator<Item = &'a str> {
         let steps = self.steps.iter().filter(|_| self.protocol != Protocol::Saga);

@@ -28,14 +28,6 @@ impl SagaStep {
         matches!(self, Self::Transaction(step) if step.at == node)
     }
 
-    /// The service that compensates the step, if there is one.
-    pub(super) fn compensator(&self) -> Option<&str> {
-        match self {
-            Self::Call(step) => step.compensate.as_deref(),
-            Self::Debit(_) | Self::Credit(_) | Self::Action(_) | Self::Transaction(_) => None,
-        }
-    }
-
     /// The step in the architecture diagram.
     pub(super) fn role(&self, scenario: &crate::scenario::Scenario) -> StepRole {
         const UNNAMED: &str = "compensate";

@@ -131,9 +131,8 @@ impl NodeKind for Service {
         Subtitle::new(range.or(processes), &[&(slots(self.concurrency) + suffix)])
     }
 
-    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
-        let steps = self.handlers.values().flatten();
-        let callees = steps.flat_map(Step::callees);
+    fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
+        let callees = site.scenario.callees(site.name).into_iter();
         callees.chain(self.registers_at()).map(str::to_owned).collect()
     }
 

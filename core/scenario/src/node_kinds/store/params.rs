@@ -19,6 +19,9 @@ node! {
         apply: Option<Distribution> = None;
         /// Duration of an fsync: the time that the disk takes to make writes durable.
         fsync: Distribution = Distribution::Constant(Span::from_millis(1));
+        /// The time between two flushes of the writes in memory, as between the snapshots of Redis. A crash loses the writes since the last
+        /// flush. If omitted, the store flushes all the time.
+        flush_interval: Option<Span> = None, in 0.001..=86400.0, @fixed;
     }
     shared {
         threads: 32;

@@ -166,6 +166,8 @@ impl NodeKind for Store {
             handlers: self.programs(),
             machine: Some(stores::of(&self.replication).machine(&self.zones)),
             fsync: Some(self.fsync.sampler()),
+            flush_interval: (self.flush_interval)
+                .filter(|_| self.replication.durability() == stores::Durability::Memory),
             ..NodeSettings::default()
         })
     }

@@ -132,7 +132,7 @@ fn expand_switches(object: &mut Object, keys: &[&str]) {
     for key in keys {
         match object.get(*key).and_then(Value::as_bool) {
             Some(true) => object[*key] = json!({}),
-            Some(false) => drop(object.remove(*key)),
+            Some(false) => object[*key] = Value::Null,
             None => {}
         }
     }

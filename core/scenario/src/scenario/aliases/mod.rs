@@ -15,8 +15,9 @@ use serde_json::{Map, Value};
 
 use super::document::child_value;
 use super::part_slider::migration::with_slider_index;
-use super::pattern::Segment::At;
-use super::pattern::{Pattern, each_value};
+use super::pattern::Segment::{Any, At};
+use super::pattern::{NODES, Pattern, each_value};
+use super::products;
 pub(super) use paths::{normalize_paths, normalize_targets};
 pub(super) use schema::{annotate_spellings, expand_aliases};
 use table::{KEYS, Key, OPTIONS};
@@ -145,6 +146,9 @@ impl<'a> AliasResolver<'a> {
         for part in indexed.as_deref().unwrap_or(path).split('.') {
             parts.push(self.resolve_key(&parts, part));
         }
+        if let ["nodes", node, key @ ("replicas" | "instances")] = &mut parts[..] {
+            *key = products::replica_key(&self.scenario["nodes"][*node]).unwrap_or(key);
+        }
         parts.join(".")
     }
 
@@ -163,6 +167,7 @@ impl<'a> AliasResolver<'a> {
             }
         };
         if value.is_object() || value.is_array() {
+            products::add_implied_tags(self.scenario, &path, value);
             rewrite_drafts(value, drafts::BEFORE_ALIASES);
             for (owner, keys) in KEYS {
                 visit_matches(value, owner, &mut |object| {
@@ -171,6 +176,7 @@ impl<'a> AliasResolver<'a> {
                     }
                 });
             }
+            visit_matches(value, &[NODES, Any], &mut products::move_replicas);
             rewrite_drafts(value, drafts::AFTER_ALIASES);
         }
         for (owner, key, words) in OPTIONS {

@@ -92,6 +92,7 @@ pub(super) static NEEDS: &[(Pattern, &[Prerequisite])] = &[
         (&["jitter", "eagerness"], &[Has(Own, "ttl")], "without a `ttl`"),
         (&["lease"], &[Has(Own, "coalesce"), Has(Own, "eagerness")], "without `coalesce`"),
     ]),
+    (&[NODES, Any, When("kind", &["store"])], &[(&["flush_interval"], &[Is(Own, "replication.durability", &["memory"])], "without `durability: memory`")]),
     (&[NODES, Any, When("kind", &["database"])], &[
         (&["values", "rows", "isolation", "deadlock_timeout", "rules", "at_rest", "fencing", "statement"],
             &[Has(Own, "transactions")], "without `transactions`"),

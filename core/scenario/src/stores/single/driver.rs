@@ -2,7 +2,7 @@
 
 use netsplit_engine::driver::operation_keys::{request_key, with_random_key};
 use netsplit_engine::driver::{
-    Checkpoint, Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync,
+    Checkpoint, Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync, end_sync,
 };
 use netsplit_engine::kernel::Disk;
 use netsplit_engine::packet::{Packet, Request};
@@ -132,7 +132,7 @@ impl Driver for SingleDriver {
 
     /// Sends the replies that waited for the sync.
     fn synced(&mut self, run: &mut dyn Runtime) {
-        let records = self.disk.end_sync();
+        let records = end_sync(&mut self.disk, run);
         self.step(Input::Synced { records }, run);
         while let Some(reply) = self.disk.next_ready() {
             reply.send(self.idempotency_keys.as_mut(), run);

@@ -4,6 +4,7 @@
 //! there and more could be served. One replica is named, with the load balancing that feeds it, only if it differs from its peers. Equal parts are one cause.
 
 mod barriers;
+mod defaults;
 mod holdings;
 mod story;
 mod text;
@@ -156,7 +157,10 @@ impl Profile {
         causes.push(cause);
         causes.extend(links.exposure.iter().map(|(cause, _)| *cause));
         causes.extend(links.after.iter().map(|(cause, _)| *cause));
-        let story = self.describe(id, &main, &links);
+        let story = story::Story {
+            product_default: self.product_default(&causes, &links),
+            ..self.describe(id, &main, &links)
+        };
         // A chain that goes on to held threads blames those, and states no missing spare.
         let is_held = causes.get(1).is_some_and(|next| is_holding(next.mechanism));
         let spare = self.missing_spare(causes[0], main.harm).filter(|_| !is_held);

@@ -2,7 +2,7 @@
 
 use netsplit_scenario::sentence;
 
-use super::part::{Alternatives, Node, only_if, together};
+use super::part::{Alternatives, Node, Route, only_if, together};
 
 pub(super) fn invalidation(node: &Node<'_>) -> Alternatives {
     together(node.descendants_with("cached").iter().map(|step| {
@@ -12,6 +12,16 @@ pub(super) fn invalidation(node: &Node<'_>) -> Alternatives {
             &sentence!["make", node, "invalidate the cached entry on each write"],
         )
     }))
+}
+
+pub(super) fn miss_on_error(route: &Route<'_>) -> Alternatives {
+    let (caller, cache) = (route.caller(), route.callee());
+    let text = sentence!["make", caller, "treat a failed lookup in", cache, "as a miss"];
+    let steps = caller.descendants_with("cached");
+    let lookups = steps.iter().filter(|step| step.get("cached") == cache.name);
+    let bypass = together(lookups.map(|step| step.replace("on_error", ["fail", "load"], &text)));
+    let once = route.set("retry.attempts", 1, &sentence!["stop retrying", route]);
+    only_if(!bypass.is_empty(), together([bypass, once, super::retries::shorter_timeouts(route)]))
 }
 
 pub(super) fn shared_cache(node: &Node<'_>) -> Alternatives {

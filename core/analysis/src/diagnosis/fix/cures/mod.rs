@@ -181,6 +181,7 @@ cures! {
     FasterPolling: Policy, "Faster polling", "cqrs", AnyNode(events::faster_polling);
     Snapshots: Policy, "Snapshots", "event-sourcing", Node(events::snapshots);
     Spread: Policy, "Spread replicas", "multi-region", Node(placement::spread);
+    MissOnError: Policy, "Cache bypass", "caching", Call(caches::miss_on_error);
     OwnFallback: Policy, "Fallback", "graceful-degradation", Call(calls::own_fallback);
     Voters: Redundancy, "More voters", "two-is-not-enough", Node(stores::voters);
     Redundancy: Redundancy, "Redundancy", "nines", Node(placement::redundancy);

@@ -160,7 +160,9 @@ impl<'a> Part<'a> {
             |(key, value): &(&str, Value)| (format!("{}.{key}", self.path), value.clone());
         let change = Change::new(description.clone(), settings.iter().map(with_path).collect());
         let is_new = settings.iter().any(|(key, value)| self.get(key) != value);
-        only_if(is_new && !is_external(&self.system.expanded_json, &self.path), vec![vec![change]])
+        let is_foreign =
+            change.settings.iter().any(|(path, _)| is_external(&self.system.expanded_json, path));
+        only_if(is_new && !is_foreign, vec![vec![change]])
     }
 
     pub(super) fn set(

@@ -5,6 +5,7 @@ use netsplit_scenario::scenario::DEFAULT_ZONE;
 use netsplit_scenario::scenario::names_zone;
 use netsplit_scenario::scenario::only_instance::{Instance, stops_only_instance};
 use netsplit_scenario::scenario::phrase::region_title;
+use netsplit_scenario::scenario::products::{Product, replica_key};
 use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Quantity;
 use serde_json::{Value, json};
@@ -45,10 +46,25 @@ pub(super) fn redundancy(node: &Node<'_>) -> Alternatives {
         let replicas = replicate(node, with_replicas(node, count), Instance::Replica);
         only_if(!replicas.is_empty(), together([replicas, avoid_dead_replica(node)]))
     } else {
-        FAILOVER_SECONDS
-            .into_iter()
-            .flat_map(|seconds| replicate(node, failover_group(node, seconds), Instance::Leader))
-            .collect()
+        let product = Product::of(&node.system.expanded_json["nodes"][node.name]);
+        let has_standbys =
+            product.and_then(Product::replicated_mode).is_none_or(|it| it == "leader-follower");
+        let tuned = FAILOVER_SECONDS.into_iter().filter(|_| has_standbys);
+        let groups = [product_replicas(node, has_standbys)].into_iter();
+        let groups = groups.chain(tuned.map(|seconds| failover_group(node, seconds)));
+        groups.flat_map(|group| replicate(node, group, Instance::Leader)).collect()
+    }
+}
+
+/// Replicates a store or a broker as its product does by default.
+fn product_replicas(node: &Node<'_>, has_standbys: bool) -> Alternatives {
+    let Some(key) = replica_key(&node.system.expanded_json["nodes"][node.name]) else {
+        return Vec::new();
+    };
+    if has_standbys && !node.has("topics") {
+        node.set(key, 2, &sentence!["give", node, "a standby"])
+    } else {
+        node.set(key, 3, &sentence!["run 3 replicas of", node])
     }
 }
 

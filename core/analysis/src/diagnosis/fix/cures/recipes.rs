@@ -36,8 +36,15 @@ fn design(x: &str, policy: &str, fault: &str) -> String {
     };
     let step = match x.split_once("topics: { ").and_then(|(_, rest)| rest.split_once(':')) {
         Some((topic, _)) => format!("call: db }}, {{ publish: {topic}, to: x"),
-        None if x.contains("kind: cache") => "cached: x, load: [{ call: db }]".to_owned(),
+        None if x.contains("kind: cache") || x.contains("ttl") || x.contains("memcached") => {
+            "cached: x, load: [{ call: db }]".to_owned()
+        }
         None => "call: x".to_owned(),
+    };
+    let db = if x.contains("transaction: buy") {
+        "{ kind: database, values: { n: 0 }, transactions: { buy: [{ write: { n: n + 1 } }] } }"
+    } else {
+        "{ kind: database }"
     };
     let endpoint = if x.contains("endpoint: charge") { ", charge: []" } else { "" };
     let app = format!(
@@ -45,7 +52,7 @@ fn design(x: &str, policy: &str, fault: &str) -> String {
     );
     format!(
         "v: 1\nduration: 16s\nrequests: {{ view: {{}}, save: {{ operation: write }}, ping: {{}} }}\n\
-         nodes: {{ users: {{ kind: client }}, x: {x}, a: {a}, b: {b}, app: {app}, db: {{ kind: database }},\n  \
+         nodes: {{ users: {{ kind: client }}, x: {x}, a: {a}, b: {b}, app: {app}, db: {db},\n  \
            front: {{ kind: service, handlers: {{ ping: [{{ call: app }}], any: [{{ work: 1ms }}, {{ {step} }}] }} }} }}\n\
          calls: {{ front->x: {policy} }}\nfaults: [{fault}]\n\
          workload: {{ users: {{ loop: open, to: front, rate: 3/s, mix: {{ requests: [view, save, ping] }} }} }}"
@@ -104,7 +111,11 @@ fn every_candidate_for_a_recipe_is_valid() {
             let plan = with_settings(&document, &settings).and_then(|it| runner::plan(&it));
             problems.extend(plan.err().map(|issues| format!("{settings:?}: {issues}")));
         }
-        let x = system.nodes().find(|(_, node, _)| node.name == "x" && node.members() == 1);
+        let x = system.nodes().find(|(index, node, _)| {
+            node.name == "x"
+                && node.members() == 1
+                && !system.plan.shape.traits[usize::from(*index)].is_managed
+        });
         if x.is_some()
             && text.contains(CRASH)
             && !text.contains("external")

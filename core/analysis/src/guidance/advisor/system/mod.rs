@@ -13,6 +13,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Capabilities, Op, Plan, Program, RouteSettings, Usage};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 use netsplit_scenario::node_kinds::contract::{NodeContext, NodeKind};
+use netsplit_scenario::scenario::products::Product;
 use netsplit_scenario::scenario::{Document, Provenance, RequestOperation, Scenario, Step};
 use netsplit_scenario::{node_kinds, runner};
 use serde_json::{Value, json};
@@ -490,12 +491,14 @@ pub(crate) fn parameter_path(section: &str, name: &str, field: &str) -> String {
     }
 }
 
-/// True if someone else decides the setting at `path`: it belongs to an external node, or to a call that such a node makes.
+/// True if someone else decides the setting at `path`: it belongs to an external node or to a call that such a node makes, or a provider keeps it.
 pub(crate) fn is_external(design: &Value, path: &str) -> bool {
     let mut keys = path.split('.');
     let is_part = matches!(keys.next(), Some("nodes" | "calls"));
     let owner = keys.next().and_then(|part| part.split("->").next()).unwrap_or_default();
     is_part && design["nodes"][owner]["external"] == true
+        || Product::owning(design, path)
+            .is_some_and(|(it, owner, key)| !it.lets_customer_change(owner, key))
 }
 
 /// The typed value of a parameter; `None` if it is not set.

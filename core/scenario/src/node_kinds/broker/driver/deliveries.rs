@@ -92,14 +92,9 @@ impl BrokerDriver {
         id: DeliveryId,
         outcome: Outcome,
     ) -> bool {
-        let settings = self.settings.subscriptions[index].settings;
-        let (event, delivery) = (id.0, u32::from(id.1));
         !outcome.is_success()
             && outcome != Outcome::Timeout
-            && !settings.commits_first
-            && settings.visibility_timeout.is_none()
-            && settings.deliveries.is_none_or(|limit| delivery < limit)
-            && self.subscriptions[index].awaits(event, delivery)
+            && self.subscriptions[index].would_pause(id.0, id.1.into())
     }
 
     pub(super) fn release_failed_job(&mut self, index: usize, event: u32) {

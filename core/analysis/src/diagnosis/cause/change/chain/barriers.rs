@@ -14,7 +14,6 @@ use netsplit_scenario::sentence::{DOES, HAS, IS, Names, Quantity, Sentence, verb
 use super::super::profile::Profile;
 use super::Link;
 use crate::diagnosis::cause::links::slowdown;
-use crate::guidance::advisor::system::is_external;
 
 /// The time of the middle occurrence.
 pub(super) fn typical_time(witnesses: &[Witness]) -> Instant {
@@ -140,8 +139,9 @@ impl Profile {
     /// True if someone else runs a node, so that only the calls to it are the design's.
     fn is_external(&self, node: usize) -> bool {
         let name = &self.plan.shape.topology.nodes[node].name;
-        custom_document(&self.plan)
-            .is_some_and(|document| is_external(document.value(), &format!("nodes.{name}")))
+        self.plan.shape.traits[node].is_managed
+            || custom_document(&self.plan)
+                .is_some_and(|it| it.value()["nodes"][name]["external"] == true)
     }
 
     /// The clause for the call policy that lets a root do its harm. `entry` is the route on which the victims reach it.
@@ -168,7 +168,9 @@ impl Profile {
             }
             mechanism if is_outage(mechanism) => {
                 let (outages, total) = self.usual_outages(root.place, witnesses)?;
-                let is_watched = settings.nodes[index].readiness.is_some() || call.has_primary;
+                let node = &settings.nodes[index];
+                let is_removed = node.lifecycle.remove_exited && !outages.contains(&Delay::Pause);
+                let is_watched = node.readiness.is_some() || is_removed || call.has_primary;
                 dead_replica_reason(call, is_watched).filter(|_| outages.len() < total)?
             }
             Mechanism::Failed(Outcome::Error) if is_unguarded && call.retry.attempts <= 1 => {

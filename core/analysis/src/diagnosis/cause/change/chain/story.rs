@@ -34,15 +34,17 @@ pub(super) struct Story {
     pub(super) timeout: Option<Sentence>,
     /// A sentence on the other causes of the result.
     pub(super) remark: Option<Sentence>,
+    /// A last sentence on the default of a product on which the cause rests. It is never left out.
+    pub(super) product_default: Option<Sentence>,
 }
 
 impl Story {
     /// The text, which starts with `occasion`. The sentence `setting` goes between the causes and their effect.
-    pub(super) fn text(
-        &self,
-        occasion: Option<&Sentence>,
-        mut setting: Option<&Sentence>,
-    ) -> Sentence {
+    pub(super) fn text(&self, occasion: Option<&Sentence>, setting: Option<&Sentence>) -> Sentence {
+        sentence![self.shortened(occasion, setting), self.product_default.as_ref()]
+    }
+
+    fn shortened(&self, occasion: Option<&Sentence>, mut setting: Option<&Sentence>) -> Sentence {
         let mut story = self.clone();
         loop {
             let text = story.join(occasion, setting);

@@ -123,6 +123,7 @@ impl Profile {
             queued_effect: queued_effect.map(|(joint, reference)| (joint, effect(reference))),
             timeout: timeout.filter(|_| !is_duration),
             remark: self.remark(main, &chain).filter(|_| !is_duration),
+            product_default: None,
         }
     }
 
