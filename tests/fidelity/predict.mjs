@@ -28,7 +28,7 @@ function imported(scenario, { product, text, call }) {
 export function predict({ scenario, imports, metrics, runs = 10 }) {
   const own = typeof scenario === "function" ? scenario() : scenario;
   const whole = imports ? imported(own, imports) : own;
-  const run = (_, place) => netsplit(["run", "-", "--json", "--seed", String(place + 1)], JSON.stringify(whole)).summary;
+  const run = (_, place) => netsplit(["run", "-", "--json", "--no-diagnosis", "--seed", String(place + 1)], JSON.stringify(whole)).summary;
   const results = Array.from({ length: runs }, run);
   const values = (metric) => results.map((result) => result[metric]);
   const average = (metric) => (metric === "median_leaderless" ? median(values("leaderless")) : mean(values(metric)));

@@ -49,7 +49,7 @@ export class Sandbox {
     const signal = (name) => this.#running.has(signal) && process.kill(-child.pid, name);
     this.#running.add(signal);
     child.on("exit", () => this.#running.delete(signal));
-    return signal;
+    return Object.assign(signal, { child });
   }
 
   close() {

@@ -1,6 +1,7 @@
 // The table of predicted and measured values, for the terminal, the manual and `netsplit validate`.
 
 import { readFileSync, writeFileSync } from "node:fs";
+import { productFigure, productTable } from "./product-table.mjs";
 
 const MANUAL = new URL("../../docs/fidelity.md", import.meta.url);
 const TOPIC = new URL("../../core/analysis/references/servers.json", import.meta.url);
@@ -35,25 +36,27 @@ export function table(results) {
     const caseName = id === result.metrics[0] ? `${result.name} ` : "";
     return `| ${caseName}| ${name} | ${print(result.predicted[id])} | ${print(result.measured[id])} | ${matches(result, id) ? "" : "miss "}|`;
   };
-  const rows = results.flatMap((result) => result.metrics.map((id) => row(result, id)));
+  const rows = results.filter((result) => !result.row).flatMap((result) => result.metrics.map((id) => row(result, id)));
   return ["| case | metric | predicted | measured | result |", "|---|---|--:|--:|---|", ...rows].join("\n");
 }
 
 function reference(result) {
   const figure = (id) => {
+    if (result.row) return productFigure(result, id);
     const { name, print, tolerance } = METRICS[id];
     return { name: matches(result, id) ? name : `${name} (known miss)`, measure: id, expected: print(result.measured[id]), tolerance };
   };
-  return { name: result.name, source: "Measured on loopback", scenario: result.name, runs: result.runs, figures: result.metrics.filter((id) => !METRICS[id].isMedian).map(figure) };
+  return { name: result.name, source: "Measured on loopback", scenario: result.name, runs: result.runs, figures: result.metrics.filter((id) => !METRICS[id]?.isMedian).map(figure) };
 }
 
 export function publish(results) {
-  const manual = readFileSync(MANUAL, "utf8");
+  const products = productTable(results.filter((result) => result.row));
+  const manual = readFileSync(MANUAL, "utf8").replace(/^\| fault \| failed \|.*\n(\|.*\n)*/m, `${products}\n`);
   writeFileSync(MANUAL, manual.replace(/^\| case \| metric \|.*\n(\|.*\n)*/m, `${table(results)}\n`));
   const references = results.map(reference);
   const lines = (items) => items.map((item) => `    ${item}`).join(",\n");
   const scenarios = results.map(({ name, scenario }) => `${JSON.stringify(name)}: ${JSON.stringify(scenario)}`);
-  const about = "Measurements of HAProxy, nginx, PostgreSQL, etcd, Consul, Redis and Linux TCP. The rows marked as known misses are outside their tolerance; the manual's page on real servers discusses them.";
+  const about = "Measurements of proxies, databases, caches, queues and Linux TCP. The rows marked as known misses are outside their tolerance; the manual's page on real servers discusses them.";
   const topic = [
     `  "title": "Real servers"`,
     `  "about": "${about}"`,

@@ -8,6 +8,8 @@ import { cases as failover } from "./failover.mjs";
 import { cases as postgresql } from "./postgresql.mjs";
 import { predict } from "./predict.mjs";
 import { Sandbox } from "./processes.mjs";
+import { productTable } from "./product-table.mjs";
+import { cases as products } from "./products.mjs";
 import { cases as proxies } from "./proxies.mjs";
 import { publish, table } from "./publish.mjs";
 import { cases as redis } from "./redis.mjs";
@@ -21,7 +23,7 @@ const LANES = 3;
 
 const options = { only: { type: "string", default: "" }, recorded: { type: "boolean" }, record: { type: "boolean" } };
 const { only, recorded, record } = parseArgs({ options }).values;
-const all = [...proxies, ...postgresql, ...standby, ...failover, ...redis, ...chain, ...cpuChain, ...tcp];
+const all = [...proxies, ...postgresql, ...standby, ...failover, ...redis, ...chain, ...cpuChain, ...tcp, ...products];
 const chosen = all.filter(({ name }) => name.toLowerCase().includes(only.toLowerCase()));
 if (chosen.length === 0) throw new Error(`expected part of a case's name, found "${only}"`);
 const measured = JSON.parse(readFileSync(MEASURED, "utf8"));
@@ -52,7 +54,7 @@ const shared = waiting.filter((one) => !("isExclusive" in one));
 await Promise.all(Array.from({ length: LANES }, () => lane(shared)));
 await lane(waiting.filter((one) => "isExclusive" in one));
 const results = (record ? all : chosen).map((one) => ({ ...one, ...predict(one), measured: measured[one.name] }));
-console.log(table(results));
+console.log(`${table(results)}\n\n${productTable(results.filter((result) => result.row))}`);
 if (record) publish(results);
 // Connections to a silent host never close, and would keep the process alive.
 process.exit();

@@ -22,6 +22,7 @@ pub(crate) fn run_fidelity_tests(options: &Options) -> TaskResult {
     let mut node = command("node", ["tests/fidelity/run.mjs"]);
     if !options.recorded {
         setup::for_fidelity()?;
+        node.envs(setup::for_product_fidelity()?);
         node.envs(setup::install_consul().map(|program| ("CONSUL", program)));
     }
     let mut build = command("cargo", ["build", "--package", "netsplit"]);

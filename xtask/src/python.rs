@@ -17,8 +17,13 @@ const MODULE_FILE: &str = if cfg!(windows) { "_native.pyd" } else { "_native.abi
 pub(crate) fn lint() -> TaskResult {
     let python = setup::for_python()?;
     let advice = "Fix what is reported above.";
-    run_step(module_command(&python, "ruff").args(["format", "--diff"]), advice)?;
-    run_step(module_command(&python, "ruff").arg("check"), advice)?;
+    for ruff in [&["format", "--diff"][..], &["check"]] {
+        let mut tool = module_command(&python, "ruff");
+        run_step(
+            tool.args(ruff).args(["--config", "pyproject.toml", "."]).arg(paths::fidelity()),
+            advice,
+        )?;
+    }
     run_step(&mut module_command(&python, "mypy"), advice)
 }
 

@@ -105,6 +105,9 @@ pub(crate) fn for_fidelity() -> TaskResult {
         ("etcd", "etcd-server"),
         ("strace", "strace"),
         ("redis-server", "redis-server"),
+        ("pgbouncer", "pgbouncer"),
+        ("memcached", "memcached"),
+        ("rabbitmq-server", "rabbitmq-server"),
     ];
     let mut missing_servers = servers.into_iter().filter(|(program, _)| !is_on_path(program));
     missing_servers.try_for_each(|(_, package)| apt::install(&[package], package))
@@ -114,6 +117,25 @@ pub(crate) fn for_fidelity() -> TaskResult {
 pub(crate) fn install_consul() -> Option<PathBuf> {
     let program = generators::install_with_conda("consul", "1.7.3").ok()?.join("consul");
     program.exists().then_some(program).or_else(|| paths::find_on_path("consul"))
+}
+
+/// Installs the products that Debian lacks, and the clients. Returns each program with the variable that names it.
+pub(crate) fn for_product_fidelity() -> TaskResult<[(&'static str, PathBuf); 3]> {
+    let install = |package, version, program: &str| {
+        let prefix = paths::tool_folder(package, version)?;
+        let program = prefix.join("bin").join(program);
+        if program.exists() || conda::install(package, version, &prefix) {
+            return Ok(program);
+        }
+        Err(format!(
+            "{package} {version} is missing: install micromamba to get it from conda-forge"
+        ))
+    };
+    Ok([
+        ("MONGOD", install("mongodb", "8.3.7", "mongod")?),
+        ("MYSQLD", install("mysql-server", "9.6.0", "mysqld")?),
+        ("PYTHON", venv::install("fidelity", "tests/fidelity/requirements.txt")?),
+    ])
 }
 
 /// Installs Valgrind, which counts instructions.
