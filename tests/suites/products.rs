@@ -271,3 +271,11 @@ fn the_editor_offers_a_product_by_name_and_marks_its_defaults() {
     let is_marked = |field: &FormField| matches!(field, FormField::Control(it) if it.label == "Timeout (MongoDB default)");
     assert!(PartForm::of(&named, "front->x").unwrap().fields.iter().any(is_marked));
 }
+
+#[test]
+fn the_editor_offers_a_product_for_a_node_that_serves_a_saga_step() {
+    let document = design("{ product: temporal, steps: [{ call: app }] }", "");
+    let is_choice =
+        |field: &FormField| matches!(field, FormField::Control(it) if it.label == "Product");
+    assert!(PartForm::of(&document, "app").unwrap().fields.iter().any(is_choice));
+}

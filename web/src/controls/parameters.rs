@@ -58,6 +58,7 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
         entries: use_entries(&props.entries, listing.is_current),
         control_paths: &listing.value.controls,
         provenance: &listing.value.provenance,
+        inherited_paths: &listing.value.inherited,
         inactive_reasons: &listing.value.inactive,
     };
     if props.original.locks().is_some() {
@@ -119,6 +120,8 @@ struct FormContext<'a> {
     /// Paths of the parameters that are controls.
     control_paths: &'a [String],
     provenance: &'a [(String, String)],
+    /// Paths of the parameters whose value is the default of a named product.
+    inherited_paths: &'a [String],
     /// The path of each parameter that has no effect now, with the reason.
     inactive_reasons: &'a [(String, String)],
 }
@@ -250,15 +253,23 @@ fn available_defaults(form: &FormContext<'_>, state: &ControlState) -> Vec<Produ
     form.props.presets.iter().filter(has_path).map(with_applied_text).collect()
 }
 
+/// The product defaults that equal the current value. An inherited value has none: other products share it only by coincidence.
+fn matching_defaults(form: &FormContext<'_>, state: &ControlState) -> Vec<ProductDefault> {
+    if form.inherited_paths.contains(&state.name) {
+        return Vec::new();
+    }
+    available_defaults(form, state).into_iter().filter(|preset| preset.text == state.text).collect()
+}
+
 /// A drop-down list of product defaults, if there are any.
 fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
     let available_defaults = available_defaults(form, state);
     if available_defaults.is_empty() {
         return Html::default();
     }
-    let current_preset = available_defaults.iter().find(|preset| preset.text == state.text);
+    let current_preset = matching_defaults(form, state).into_iter().next();
     let option = |preset: &ProductDefault| {
-        let is_chosen = current_preset == Some(preset);
+        let is_chosen = current_preset.as_ref() == Some(preset);
         html! { <option key={preset.product.clone()} value={preset.text.clone()} selected={is_chosen}>{ &preset.product }</option> }
     };
     let options: Html = available_defaults.iter().map(option).collect();
@@ -276,8 +287,7 @@ fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
 
 /// Describes the product defaults that match the current value.
 fn preset_descriptions(form: &FormContext<'_>, state: &ControlState) -> Html {
-    let available_defaults = available_defaults(form, state).into_iter();
-    let matching_presets = available_defaults.filter(|preset| preset.text == state.text);
+    let matching_presets = matching_defaults(form, state).into_iter();
     matching_presets.map(|preset| html! { <p key={preset.product}>{ preset.about }</p> }).collect()
 }
 

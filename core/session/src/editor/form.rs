@@ -224,6 +224,9 @@ impl Builder<'_> {
         for (orchestrator, index) in &steps {
             self.add_step(orchestrator, *index, steps.len() == 1);
         }
+        if kind != "client" {
+            self.add_product(node, kind);
+        }
         let mut entries = Vec::new();
         if let Some(call) = steps.first().map(|(caller, _)| format!("{caller}->{node}")) {
             if design.takes_policies(&call) {
@@ -235,7 +238,6 @@ impl Builder<'_> {
             let entries = &WORKLOAD[..WORKLOAD.len() - usize::from(has_types)];
             self.add(node, &format!("workload.{node}"), entries);
         } else {
-            self.add_product(node, kind);
             entries.extend(if kind == "service" { SERVICE } else { NODE });
         }
         let is_saga =

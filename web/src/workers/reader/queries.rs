@@ -135,13 +135,11 @@ impl Query for Parameters {
             let mark = provenance(&current, &state.name)?.write();
             Some((state.name.clone(), mark.as_str()?.to_owned()))
         };
+        let states = || groups.iter().flatten().chain(&primary);
+        let names = states().map(|state| state.name.clone());
         Ok(Listing {
-            provenance: groups
-                .iter()
-                .flatten()
-                .chain(&primary)
-                .filter_map(provenance_entry)
-                .collect(),
+            provenance: states().filter_map(provenance_entry).collect(),
+            inherited: names.filter(|name| inheritance.source_of(name).is_some()).collect(),
             inactive: inactive_parameters(&current, self.paths.first().map_or("", String::as_str)),
             primary,
             groups,
@@ -163,6 +161,8 @@ pub struct Listing {
     pub controls: Vec<String>,
     /// The paths of parameters, each with the product whose default it has, or with `measured`, `declared` or `assumed`.
     pub provenance: Vec<(String, String)>,
+    /// Paths of the parameters whose value is the default of a named product.
+    pub inherited: Vec<String>,
 }
 
 /// Lists the faults that can be injected into a node, process or call.
