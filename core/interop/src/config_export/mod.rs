@@ -88,6 +88,10 @@ const COMMON_DIFFERENCES: &[Difference] = &[
         "reconnect: no equivalent in this file; gRPC channels reconnect with backoff by default",
     ),
     (
+        |call| call.failover_wait.is_some(),
+        "failover_wait: no equivalent; set the time that the database driver waits for a primary",
+    ),
+    (
         |call| call.balance_factor.is_some(),
         "balance_factor: not exported; set the bound where the load balancer hashes requests",
     ),

@@ -453,9 +453,10 @@ impl Subscription {
     pub fn would_pause(&self, event: u32, delivery: u32) -> bool {
         let is_redelivered = |state: &_| !self.is_at_delivery_limit(*state);
         let state = self.outstanding_events.get(&event).filter(|state| !state.is_expired);
+        let settings = &self.settings;
         self.awaits(event, delivery)
-            && !self.settings.commits_first
-            && self.settings.visibility_timeout.is_none()
+            && !settings.commits_first
+            && settings.visibility_timeout.is_none()
             && state.is_some_and(is_redelivered)
     }
 
