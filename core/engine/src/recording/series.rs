@@ -12,6 +12,8 @@ use crate::vocabulary::Outcome;
 pub struct ProcessSeries {
     /// The load in each time bin.
     pub bins: Vec<ProcessBin>,
+    /// The maximum queue length, also if it lasted no time. Excluded from the recording's digest (hash).
+    pub peak_queue: u32,
 }
 
 /// The load of one process in one time bin.
@@ -47,6 +49,10 @@ pub struct RouteSeries {
     pub originals: u64,
     /// Number of asynchronous calls that the callee finished after they had timed out. Excluded from the recording's digest (hash).
     pub finished_late: u64,
+    /// The duration of the longest attempt, finished or not. Excluded from the recording's digest (hash).
+    pub longest_attempt: Span,
+    /// The most attempts that one caller had in flight. Excluded from the recording's digest (hash).
+    pub peak_attempts: u32,
     /// The number of attempts with each outcome over the whole run, in the order of [`Outcome::ALL`].
     pub outcomes: [u64; Outcome::ALL.len()],
 }
@@ -223,7 +229,7 @@ impl BinCursor {
 
 impl ProcessSeries {
     pub(super) fn new(bins: usize) -> Self {
-        Self { bins: vec![ProcessBin::default(); bins] }
+        Self { bins: vec![ProcessBin::default(); bins], peak_queue: 0 }
     }
 
     /// Adds a period of constant load within one bin.

@@ -165,6 +165,11 @@ impl Simulation {
         let end = if self.truncated_by.is_some() { self.now } else { self.end };
         let mut in_flight = 0;
         for call in self.calls.values() {
+            let is_attempt = !matches!(call.caller, Caller::Gate(_) | Caller::HealthCheck(_));
+            for attempt in call.in_flight.attempts().filter(|_| is_attempt) {
+                let caller = self.shape.load_balancer(call.process, call.route);
+                self.recorder.close_attempt(call.route, caller, end - attempt.sent_at);
+            }
             if let Caller::Client = call.caller {
                 let (_, _, arrived) = self.recorder.sender_of(call.request());
                 self.recorder.still_inside(end, call.process, arrived);

@@ -98,6 +98,8 @@ impl Recorder {
         old_len: u32,
         new_len: u32,
     ) {
+        let series = &mut self.recording.processes[process as usize];
+        series.peak_queue = series.peak_queue.max(new_len);
         let node = self.node_by_process[process as usize] as usize;
         let NodeQueue { since, length } = self.queues[node];
         if overlap_nanos(self.window, since, now) > 0 {

@@ -1,6 +1,7 @@
 //! Records a run in progress.
 
 mod load;
+mod peaks;
 mod warm_up;
 
 use netsplit_base::time::{Instant, Span};
@@ -47,6 +48,8 @@ pub(crate) struct Recorder {
     queues: Vec<NodeQueue>,
     /// The current load of each process.
     loads: Vec<ProcessLoad>,
+    /// The attempts in flight of each caller on each route, at the index `Shape::load_balancer`.
+    open_attempts: Vec<u32>,
     exhaustion_trackers: Vec<ExhaustionTracker>,
     /// The time that probes have spent in each process, in nanoseconds.
     probe_time: Vec<u128>,
@@ -119,6 +122,7 @@ impl Recorder {
             warm_up: WarmUp::of(plan),
             queues: vec![NodeQueue::default(); shape.traits.len()],
             loads: vec![ProcessLoad::default(); shape.processes.len()],
+            open_attempts: vec![0; shape.load_balancers().count()],
             exhaustion_trackers: ExhaustionTracker::for_plan(plan),
             node_by_process: shape.processes.iter().map(|process| process.node).collect(),
             bin_cursor: BinCursor::new(plan.bin, bin_count, plan.window),

@@ -210,6 +210,7 @@ impl Simulation {
         let Call { process, route, attempt, context, deadline, .. } = *call;
         let original = call.is_original();
         self.recorder.attempt(self.now, route, original);
+        self.recorder.open_attempt(route, self.shape.load_balancer(process, route));
         let trace_step = StepEvent::Sent { call: id, attempt, callee };
         self.recorder.step(self.now, context.request, trace_step);
         let settings = &self.settings.routes[route as usize];
@@ -485,6 +486,8 @@ impl Simulation {
         if !attempt.tickets.is_empty() {
             self.return_tickets(caller, attempt.tickets, outcome);
         }
+        let caller_index = self.shape.load_balancer(process, route);
+        self.recorder.close_attempt(route, caller_index, self.now - attempt.sent_at);
         self.recorder.attempt_ended(self.now, route, outcome);
     }
 
