@@ -12,6 +12,8 @@ mod validation;
 mod sample;
 
 #[cfg(not(target_arch = "wasm32"))]
+mod activity;
+#[cfg(not(target_arch = "wasm32"))]
 mod advice;
 #[cfg(not(target_arch = "wasm32"))]
 mod behaviour;

@@ -6,7 +6,7 @@ use netsplit_analysis::diagnosis::answer::Diagnosis;
 use netsplit_analysis::executor::{Executor, Serial};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::Level;
-use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
+use netsplit_scenario::evaluation::recordings::Recordings;
 use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
 use netsplit_tests::architecture::architecture;
@@ -26,16 +26,26 @@ fn calm(document: &Document) -> Document {
     calm
 }
 
+/// A random architecture without the faults that change its settings, since such a design shares no run.
+pub(crate) fn steady_architecture(seed: u64) -> Document {
+    let mut document = architecture(seed);
+    let mut faults = document.value()["faults"].as_array().cloned().unwrap_or_default();
+    faults.retain(|fault| fault["fault"] != "set");
+    document.set("faults", faults.into()).expect("the path exists");
+    document
+}
+
 fn the_baseline_of_a_verdict_is_the_run_without_faults(sample: Sample) {
     let is_shared = |seed: &u64| {
-        let mut document = architecture(*seed);
+        let mut document = steady_architecture(*seed);
+        // A verdict on recovery needs some seconds after the last fault.
+        document.set("duration", json!("6s")).expect("the path exists");
         document.set("objectives", json!([{ "want": "recovers" }])).expect("the path exists");
         let (Ok(plan), Ok(calm_plan)) = (runner::plan(&document), runner::plan(&calm(&document)))
         else {
             return false;
         };
-        let (plan, calm_plan, runs) =
-            (Arc::new(plan), Arc::new(calm_plan), FaultFreeRuns::default());
+        let (plan, calm_plan, runs) = (Arc::new(plan), Arc::new(calm_plan), Recordings::default());
         let recording = runner::record(&plan, 1, Level::Totals);
         let facts = EvaluationContext::new(&plan, &recording);
         runs.offer_to(&facts);
@@ -48,8 +58,9 @@ fn the_baseline_of_a_verdict_is_the_run_without_faults(sample: Sample) {
         assert_eq!(shared.digest(), expected.digest(), "design {seed}");
         true
     };
-    let shared_count = sample.campaign(1..=150).into_par_iter().filter(is_shared).count();
-    assert!(!sample.is_whole_campaign() || shared_count >= 15, "{shared_count} shared runs");
+    let shared_count = sample.campaign(1..=240).into_par_iter().filter(is_shared).count();
+    let enough = if sample.is_whole_campaign() { 15 } else { 1 };
+    assert!(shared_count >= enough, "{shared_count} shared runs");
 }
 
 property_test!(the_baseline_of_a_verdict_is_the_run_without_faults);

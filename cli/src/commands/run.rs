@@ -12,7 +12,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::simulation::{self, Simulation};
 use netsplit_labs::link::Link;
-use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
+use netsplit_scenario::evaluation::recordings::Recordings;
 use netsplit_scenario::runner;
 use netsplit_scenario::runner::evaluate;
 
@@ -42,16 +42,16 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         simulation = simulation.with_budget(events);
     }
     let is_timed_out = start_deadline_timer(time_limit);
-    let (finished_run, fault_free) = simulate(plan, simulation, &is_timed_out);
+    let (finished_run, recordings) = simulate(plan, simulation, &is_timed_out);
     let mut settled_run = finished_run.clone();
     let mut diagnosis = Diagnosis::default();
     let seed = link.seed;
     let progress = rayon::in_place_scope(|scope| {
         scope.spawn(|_| SeedCheck::settle(&mut settled_run, seed, &is_timed_out));
         if !run.no_diagnosis {
-            diagnosis = diagnose(&link, (&finished_run, &fault_free), Depth::Report, &is_timed_out);
+            diagnosis = diagnose(&link, (&finished_run, &recordings), Depth::Report, &is_timed_out);
         } else if !is_timed_out() {
-            diagnosis = Diagnosis::minimal(&finished_run, seed, &fault_free);
+            diagnosis = Diagnosis::minimal(&finished_run, seed, &recordings);
         }
         Progress::spinner("trying further seeds")
     });
@@ -90,10 +90,10 @@ fn answers_on_other_seed(
     let failed: Vec<_> = failed.filter_map(|slo| Some((slo.failing_seed?, &slo.want))).collect();
     let Some(&(seed, _)) = failed.first() else { return Ok(Vec::new()) };
     let link = Link { seed, ..link.clone() };
-    let (run, fault_free) = run_for_diagnosis(&link)?;
+    let (run, recordings) = run_for_diagnosis(&link)?;
     let mut diagnosis = Diagnosis::tracing_at_most(&run, seed, f64::INFINITY, is_timed_out);
     diagnosis.answers.retain(|it| failed.iter().any(|(_, want)| it.slo.as_ref() == Some(want)));
-    diagnosis.fault_free = fault_free;
+    diagnosis.recordings = recordings;
     let progress = Progress::counter("diagnosing", "reruns");
     diagnosis.experiment(&link.document, (&run, seed), &AllCores(&progress), is_timed_out);
     Ok(diagnosis.answers)
@@ -108,7 +108,7 @@ pub(super) fn run_with_progress(link: &Link) -> Result<runner::Run, Issues> {
 }
 
 /// Like [`run_with_progress`], with the fault-free run that the verdicts may have needed.
-pub(super) fn run_for_diagnosis(link: &Link) -> Result<(runner::Run, FaultFreeRuns), Issues> {
+pub(super) fn run_for_diagnosis(link: &Link) -> Result<(runner::Run, Recordings), Issues> {
     let plan = Arc::new(runner::plan(&link.document)?);
     let simulation = runner::simulation(&plan, link.seed, None);
     Ok(simulate(plan, simulation, &|| false))
@@ -118,15 +118,15 @@ fn simulate(
     plan: Arc<Plan>,
     simulation: Simulation,
     is_timed_out: &dyn Fn() -> bool,
-) -> (runner::Run, FaultFreeRuns) {
+) -> (runner::Run, Recordings) {
     let recording = Arc::new(simulate_in_slices(simulation, is_timed_out));
     let _progress = Progress::spinner("checking the run");
-    let fault_free = FaultFreeRuns::default();
+    let recordings = Recordings::default();
     let facts = EvaluationContext::new(&plan, &recording);
-    fault_free.offer_to(&facts);
+    recordings.offer_to(&facts);
     let summary = evaluate(&facts);
     drop(facts);
-    (runner::Run { plan, recording, summary }, fault_free)
+    (runner::Run { plan, recording, summary }, recordings)
 }
 
 /// What a diagnosis is for.
@@ -141,14 +141,14 @@ pub(super) enum Depth {
 /// Finds the trigger, the cause and a fix of each failed SLO.
 pub(super) fn diagnose(
     link: &Link,
-    (run, fault_free): (&runner::Run, &FaultFreeRuns),
+    (run, recordings): (&runner::Run, &Recordings),
     depth: Depth,
     is_timed_out: &dyn Fn() -> bool,
 ) -> Diagnosis {
     let progress = Progress::counter("diagnosing", "reruns");
     let max_events = if depth == Depth::Report { MAX_EVENTS_TO_TRACE } else { f64::INFINITY };
     let mut diagnosis = Diagnosis::tracing_at_most(run, link.seed, max_events, is_timed_out);
-    diagnosis.fault_free = fault_free.clone();
+    diagnosis.recordings = recordings.clone();
     let complete = match depth {
         Depth::Report => Diagnosis::review_and_experiment,
         Depth::Causes => Diagnosis::experiment,

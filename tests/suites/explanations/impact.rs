@@ -4,8 +4,8 @@ use netsplit_analysis::diagnosis::answer::Diagnosis;
 use netsplit_analysis::diagnosis::review::{Impact, Review, ReviewJob};
 use netsplit_analysis::guidance::Job;
 use netsplit_labs::presets;
-use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::evaluation::harm_list::Victim;
+use netsplit_scenario::evaluation::recordings::Recordings;
 use netsplit_scenario::results::Damage;
 use netsplit_scenario::runner;
 use netsplit_session::finding::{Finding, FindingOptions};
@@ -15,9 +15,7 @@ use serde_json::{Value, json};
 use super::{broker_design, design, document, service};
 
 fn impact(scenario: &Value) -> Option<Impact> {
-    Diagnosis::minimal(&labs::run(&document(scenario), 1), 1, &FaultFreeRuns::default())
-        .review
-        .impact
+    Diagnosis::minimal(&labs::run(&document(scenario), 1), 1, &Recordings::default()).review.impact
 }
 
 fn text(scenario: &Value) -> String {
@@ -262,7 +260,7 @@ fn every_stated_ratio_holds_for_its_time_range() {
         scenario["calls"] =
             json!({ "app->target": { "timeout": format!("{}ms", 100 << (seed % 5)) } });
         let run = labs::run(&document(&scenario), seed);
-        let impact = Diagnosis::minimal(&run, seed, &FaultFreeRuns::default())
+        let impact = Diagnosis::minimal(&run, seed, &Recordings::default())
             .review
             .impact
             .expect("there is an incident");
@@ -294,7 +292,7 @@ fn every_stated_ratio_holds_for_its_time_range() {
 fn a_healthy_design_and_a_lab_have_no_impact() {
     assert_eq!(impact(&broker_design(json!({}), &json!([{ "work": "1ms" }]))), None);
     let lab = labs::run(&presets::first().document(), 1);
-    assert_eq!(Diagnosis::minimal(&lab, 1, &FaultFreeRuns::default()).review, Review::default());
+    assert_eq!(Diagnosis::minimal(&lab, 1, &Recordings::default()).review, Review::default());
 }
 
 #[test]

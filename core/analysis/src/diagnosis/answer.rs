@@ -11,7 +11,7 @@ use netsplit_scenario::assumptions::custom_document;
 use netsplit_scenario::cause::{Cause, Harm};
 use netsplit_scenario::editing::change;
 use netsplit_scenario::evaluation::defaults::{default_notices, symptom_ids};
-use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
+use netsplit_scenario::evaluation::recordings::Recordings;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::sentence::Sentence;
@@ -50,7 +50,7 @@ pub struct Diagnosis {
     /// The impact of the incidents.
     pub review: Review,
     /// The runs without faults that the evaluation of the run has simulated. The reruns take them from here.
-    pub fault_free: FaultFreeRuns,
+    pub recordings: Recordings,
     profile: Option<Profile>,
 }
 
@@ -123,7 +123,7 @@ impl Diagnosis {
         is_cancelled: &dyn Fn() -> bool,
     ) {
         let simulator =
-            Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, executor).reusing(&self.fault_free);
+            Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, executor).reusing(&self.recordings);
         self.experiment_with(document, (run, seed), simulator, is_cancelled);
     }
 
@@ -136,14 +136,14 @@ impl Diagnosis {
         is_cancelled: &dyn Fn() -> bool,
     ) {
         let simulator =
-            Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, executor).reusing(&self.fault_free);
+            Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, executor).reusing(&self.recordings);
         self.review = Review::of((run, seed), &simulator, is_cancelled);
         self.experiment_with(document, (run, seed), simulator, is_cancelled);
     }
 
     /// The least that a report needs: the notices about defaults, and the Impact.
-    pub fn minimal(run: &Run, seed: u32, fault_free: &FaultFreeRuns) -> Self {
-        let simulator = Simulator::new(1, EXPERIMENT_EVENT_BUDGET, &Serial).reusing(fault_free);
+    pub fn minimal(run: &Run, seed: u32, recordings: &Recordings) -> Self {
+        let simulator = Simulator::new(1, EXPERIMENT_EVENT_BUDGET, &Serial).reusing(recordings);
         let review = Review::of((run, seed), &simulator, &|| false);
         Self { caveats: default_caveats(run, seed), review, ..Self::default() }
     }

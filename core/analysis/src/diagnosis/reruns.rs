@@ -125,7 +125,7 @@ impl<'a> Reruns<'a> {
         let recording = Arc::new(simulation(&sample.plan, key.seed, None).run());
         self.simulator.charge(TRACING_COST * recording.events);
         let facts = EvaluationContext::new(&sample.plan, &recording);
-        self.simulator.fault_free().offer_to(&facts);
+        self.simulator.recordings().offer_to(&facts);
         skip_fault_free_run(&facts);
         let summary = evaluate(&facts);
         let ids = result.map_or_else(|| symptom_ids(&facts, &summary), |id| vec![id.to_owned()]);

@@ -5,12 +5,14 @@
 //! | `trial`, `violated`, `inconclusive`, `chance` | the runs that an experiment asks for, their outcomes, and confidence intervals |
 //! | `seeds`, `sweep`, `space`, `optimize` | one or two designs on many seeds, parameter grids, and the cheapest passing design |
 //! | `store` | recent runs, kept for the page and for explanations |
+//! | `activity` | whether a changed policy could act in a known run |
 //! | `backlog` | queues and consumer lag that keep growing |
 //! | `search`, `applicable_faults` | fault search and shrinking |
 //! | `why`, `inevitable`, `request_goal` | explanations of a latency or a failure |
 //! | `claims`, `improvement`, `tries`, `lint`, `leftovers` | checks of a lab or a scenario |
 //! | `challenge` | the grade of a solution |
 
+pub mod activity;
 mod applicable_faults;
 pub mod causality;
 pub mod challenge;

@@ -20,9 +20,9 @@ use netsplit_replay::figures::Figure;
 use netsplit_replay::figures::cursor::Query;
 use netsplit_replay::replay::{Replay, narration};
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
-use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::evaluation::harm_list::{HarmList, Work};
 use netsplit_scenario::evaluation::incident::is_incident_metric;
+use netsplit_scenario::evaluation::recordings::Recordings;
 use netsplit_scenario::runner::{evaluate, evaluate_trial};
 use netsplit_scenario::scenario::built_in::is_lab;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
@@ -251,7 +251,7 @@ pub struct RunStore {
     pinned: Option<RunKey>,
     skips_incidents: bool,
     simulation_count: u32,
-    pub(crate) fault_free: FaultFreeRuns,
+    pub(crate) recordings: Recordings,
 }
 
 impl RunStore {
@@ -365,6 +365,11 @@ impl RunStore {
         self.entry(key).measured.clone()
     }
 
+    /// All such runs, the most recently used first.
+    pub(crate) fn all_measured(&self) -> impl Iterator<Item = &MeasuredRun> {
+        self.runs.iter().rev().filter_map(|(_, run)| run.measured.as_deref())
+    }
+
     pub(crate) fn has_measured(&self, key: &RunKey) -> bool {
         self.find(key).is_some_and(|run| run.measured.is_some())
     }
@@ -448,7 +453,7 @@ impl RunStore {
                 Stage::Profile(Box::new(Profiler::new(plan, recording, summary.clone(), seed)))
             }
             Some((Some(recorded), _)) => Stage::Evaluate(Arc::clone(&recorded.recording)),
-            _ if !is_traced && let Some(recording) = self.fault_free.find(&run.plan, seed) => {
+            _ if !is_traced && let Some(recording) = self.recordings.find(&run.plan, seed) => {
                 Stage::Evaluate(recording)
             }
             _ => {
@@ -471,7 +476,7 @@ impl RunStore {
                     let (PlannedRun { key, plan }, recording) =
                         (&task.run, simulation.finish().into());
                     if detail == Detail::Harms && !task.is_traced && key.stopped_after.is_none() {
-                        self.fault_free.insert(plan, key.seed, &recording);
+                        self.recordings.insert(plan, key.seed, &recording);
                     }
                     Stage::Evaluate(recording)
                 }
@@ -505,7 +510,7 @@ impl RunStore {
     fn evaluate(&mut self, run: &PlannedRun, recording: &Recording, detail: Detail) {
         let needs_summary = detail >= Detail::Summary;
         let facts = EvaluationContext::new(&run.plan, recording);
-        self.fault_free.offer_to(&facts);
+        self.recordings.offer_to(&facts);
         let source = &run.plan.source;
         let shows_incident =
             !source.is_lab || source.shown_metrics.iter().any(|id| is_incident_metric(id));

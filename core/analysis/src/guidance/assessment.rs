@@ -163,7 +163,7 @@ fn measure_fix(
     // Many fixes are meant to shed load during a fault, so the table of weak points decides whether a net regression counts.
     let is_trade = under_fault.rating == Rating::Harmful && {
         let (key, fixed) = (advice.exposing_cell.as_ref(), advice.mend(document)?);
-        key.and_then(|key| worsens_cell([document, &fixed], key)) == Some(false)
+        key.and_then(|key| worsens_cell([document, &fixed], key, simulator)) == Some(false)
     };
     if is_trade {
         under_fault.benefit = 0.0;

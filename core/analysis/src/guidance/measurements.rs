@@ -9,6 +9,8 @@ use netsplit_engine::recording::Recording;
 use netsplit_scenario::evaluation::harm_list::HarmList;
 use serde::{Deserialize, Serialize};
 
+use crate::experiment::activity::Activity;
+
 /// Measurements of one run.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Measurements {
@@ -16,6 +18,7 @@ pub(super) struct Measurements {
     pub(super) node_loads: Vec<NodeLoad>,
     /// The harms that users care about.
     pub(super) harms: HarmList,
+    pub(super) activity: Activity,
 }
 
 /// The load on a node.
@@ -45,6 +48,7 @@ impl Measurements {
         Self {
             node_loads: nodes.map(|node| node_load(plan, recording, node)).collect(),
             harms: HarmList::of(facts),
+            activity: Activity::of(plan, recording),
         }
     }
 }

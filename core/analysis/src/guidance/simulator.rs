@@ -9,8 +9,8 @@ use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
-use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::evaluation::harm_list::HarmList;
+use netsplit_scenario::evaluation::recordings::Recordings;
 use netsplit_scenario::runner::evaluate_trial;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::settings::{Role, Setting};
@@ -37,7 +37,7 @@ pub(crate) fn planning_events(key: &RunKey) -> u64 {
 pub struct Job {
     plan: Arc<Plan>,
     seed: u32,
-    fault_free: FaultFreeRuns,
+    recordings: Recordings,
     /// Filled in by [`Job::run`]. It is shared because the caller-supplied runner returns only the summary.
     measurements: Arc<OnceLock<Arc<Measurements>>>,
 }
@@ -81,6 +81,13 @@ impl Run {
         &self.measurements.harms
     }
 
+    /// This run as one of `plan`, if no difference between the designs could act in it.
+    fn reused_for(&self, plan: &Arc<Plan>) -> Option<Self> {
+        self.measurements.activity.is_unaffected(&self.plan, plan).then(|| {
+            Self::new(plan, self.summary.clone(), self.seed, Arc::clone(&self.measurements))
+        })
+    }
+
     /// What is worse and better than in `before`, for the work of the measurement window.
     pub(crate) fn against(&self, before: &Self) -> Judgement {
         let [before, after] = [before, self].map(|run| {
@@ -104,9 +111,9 @@ impl Job {
 
     /// Runs the simulation on the current thread, and returns its results.
     pub fn run(&self) -> Summary {
-        let recording = self.fault_free.record(&self.plan, self.seed);
+        let recording = self.recordings.record(&self.plan, self.seed);
         let facts = EvaluationContext::new(&self.plan, &recording);
-        self.fault_free.offer_to(&facts);
+        self.recordings.offer_to(&facts);
         skip_fault_free_run(&facts);
         let summary = evaluate_trial(&facts);
         self.measurements.get_or_init(|| Arc::new(Measurements::of(&facts)));
@@ -170,13 +177,14 @@ impl<'a> Simulator<'a> {
     }
 
     /// Takes the fault-free runs that the evaluation of a finished run has simulated.
-    pub(crate) fn reusing(mut self, fault_free: &FaultFreeRuns) -> Self {
-        self.store.get_mut().fault_free = fault_free.clone();
+    pub(crate) fn reusing(mut self, recordings: &Recordings) -> Self {
+        self.store.get_mut().recordings = recordings.clone();
         self
     }
 
-    pub(crate) fn fault_free(&self) -> FaultFreeRuns {
-        self.store.borrow().fault_free.clone()
+    /// The recorder of its runs, which counts them.
+    pub fn recordings(&self) -> Recordings {
+        self.store.borrow().recordings.clone()
     }
 
     /// Starts the seeds at that of a finished run of `document`, and reuses that run.
@@ -186,12 +194,10 @@ impl<'a> Simulator<'a> {
         run: &runner::Run,
         seed: u32,
     ) -> Sample {
-        let facts = EvaluationContext::new(&run.plan, &run.recording);
-        let measurements = Arc::new(Measurements::of(&facts));
-        let known_run = Arc::new(Run::new(&run.plan, run.summary.clone(), seed, measurements));
+        let sample = Sample::of_run(document, run, seed);
         self.first_seed = seed;
-        self.store.get_mut().insert_measured(&key_of(document, seed), Arc::clone(&known_run));
-        Sample { document: document.clone(), plan: Arc::clone(&run.plan), runs: vec![known_run] }
+        self.store.get_mut().insert_measured(&key_of(document, seed), Arc::clone(&sample.runs[0]));
+        sample
     }
 
     /// The number of seeds on which each scenario is simulated. Zero disables the measurement of fixes.
@@ -253,11 +259,13 @@ impl<'a> Simulator<'a> {
             let key = RunKey::of(&design, seed);
             let is_known =
                 self.store.borrow().has_measured(&key) || self.prefetched(&key).is_some();
-            if is_known && index == 0 {
+            let plan = (!is_known).then(|| runner::plan(&design).ok()).flatten();
+            let run = plan.map(|plan| PlannedRun { key, plan: plan.into() });
+            let run = run.filter(|run| self.equivalent(run).is_none());
+            if run.is_none() && index == 0 {
                 return;
             }
-            let plan = (!is_known).then(|| runner::plan(&design).ok()).flatten();
-            planned.extend(plan.map(|plan| PlannedRun { key, plan: plan.into() }));
+            planned.extend(run);
             if planned.len() == thread_count {
                 break;
             }
@@ -285,9 +293,26 @@ impl<'a> Simulator<'a> {
         Ok(PlannedRun { key, plan })
     }
 
+    /// The stored run of another design that is certain to be the same.
+    fn equivalent(&self, planned: &PlannedRun) -> Option<Arc<Run>> {
+        let store = self.store.borrow();
+        let mut known = store.all_measured().filter(|run| run.seed == planned.key.seed);
+        known.find_map(|run| run.reused_for(&planned.plan)).map(Arc::new)
+    }
+
+    /// Stores a new run. One that was not simulated costs as much, so that a budget reaches equally far.
+    fn add(&self, planned: &PlannedRun, run: Arc<Run>) -> Arc<Run> {
+        self.charge(run.events);
+        self.store.borrow_mut().insert_measured(&planned.key, Arc::clone(&run));
+        run
+    }
+
     /// Takes each run from the store, or else simulates it.
     fn complete(&self, planned: &[PlannedRun]) -> Vec<Arc<Run>> {
-        let stored = |run: &PlannedRun| self.store.borrow_mut().measured(&run.key);
+        let stored = |run: &PlannedRun| {
+            let exact = self.store.borrow_mut().measured(&run.key);
+            exact.or_else(|| Some(self.add(run, self.equivalent(run)?)))
+        };
         let stored: Vec<_> = planned.iter().map(stored).collect();
         let missing = planned
             .iter()
@@ -297,9 +322,7 @@ impl<'a> Simulator<'a> {
         let mut simulated = self.simulate(&missing).into_iter();
         let mut add = |planned: &PlannedRun| {
             let run = self.prefetched(&planned.key).or_else(|| simulated.next())?;
-            self.charge(run.events);
-            self.store.borrow_mut().insert_measured(&planned.key, Arc::clone(&run));
-            Some(run)
+            Some(self.add(planned, run))
         };
         let runs = planned.iter().zip(stored);
         runs.filter_map(|(planned, run)| run.or_else(|| add(planned))).collect()
@@ -309,7 +332,7 @@ impl<'a> Simulator<'a> {
         let to_job = |run: &&PlannedRun| Job {
             plan: Arc::clone(&run.plan),
             seed: run.key.seed,
-            fault_free: self.fault_free(),
+            recordings: self.recordings(),
             measurements: Arc::default(),
         };
         let jobs: Vec<_> = planned.iter().map(to_job).collect();
@@ -384,6 +407,14 @@ pub(crate) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, CheckO
 }
 
 impl Sample {
+    /// A finished run of `document`.
+    pub(crate) fn of_run(document: &Document, run: &runner::Run, seed: u32) -> Self {
+        let facts = EvaluationContext::new(&run.plan, &run.recording);
+        let measurements = Arc::new(Measurements::of(&facts));
+        let measured = Arc::new(Run::new(&run.plan, run.summary.clone(), seed, measurements));
+        Self { document: document.clone(), plan: Arc::clone(&run.plan), runs: vec![measured] }
+    }
+
     /// The key of the first run.
     pub(crate) fn key(&self) -> RunKey {
         key_of(&self.document, self.runs[0].seed)

@@ -13,6 +13,7 @@ use super::suffering::{Fate, Suffering};
 use super::untested::Untested;
 use super::words;
 use crate::diagnosis::review::MeasuredHarm;
+use crate::experiment::activity::Activity;
 
 /// What an incident does, from mildest to worst.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -130,6 +131,8 @@ pub struct Cell {
     pub impact: Sentence,
     /// The ids of the results whose cause is that of the main harm, the best first.
     pub(super) subjects: Vec<String>,
+    /// The activity of every run that the result rests on.
+    pub(super) activity: Activity,
 }
 
 impl Cell {
@@ -158,6 +161,7 @@ impl Cell {
             statement: words::not_tested(incident, reason),
             impact: Sentence::default(),
             subjects: Vec::new(),
+            activity: Activity::default(),
         }
     }
 

@@ -14,12 +14,11 @@ use super::comparison::Regression;
 use super::incident::{CellKey, Part};
 use super::load::{LoadLimit, LoadTest, times};
 use super::own_incident::own_incident_cost;
-use super::retest::{in_brief_hangs, regression_cost, same_incident};
+use super::retest::{in_brief_hangs, is_unaffected, regression_cost, same_incident};
 use super::survey::Survey;
 use super::table::Table;
 use crate::diagnosis::fix::proposals::Proposal;
-use crate::executor::{Executor, Serial, map};
-use crate::guidance::simulator::Simulator;
+use crate::executor::{Executor, map};
 use crate::judge::{Concern, Grade};
 
 /// The number of changes that are proposed unless the user asks for another.
@@ -185,8 +184,9 @@ impl Search<'_> {
     fn screen(&self, base: Base<'_>, proposal: &Proposal) -> Option<Revision> {
         let mut design = base.survey.design().clone();
         editing::change(&mut design, &proposal.set).ok()?;
+        let Survey { seed, recordings, .. } = base.survey;
         let mut survey =
-            Survey::new(&design, base.survey.seed).ok()?.with_calm_runs_for(base.cells);
+            Survey::for_comparison(&design, *seed, recordings)?.with_calm_runs_for(base.cells);
         survey.as_written = base.survey.as_written_with(&proposal.set);
         let nodes = changed_nodes(base.survey, proposal);
         let mut reached: Vec<_> = (0..base.cells.len())
@@ -195,7 +195,12 @@ impl Search<'_> {
         sort::by_key(&mut reached, |index| (std::cmp::Reverse(base.cells[*index].rank), *index));
         let harmed =
             reached.iter().take_while(|index| weight(&base.cells[**index]) >= 2.0 * MIN_GAIN);
-        let count = harmed.count().min(MAX_SCREENED);
+        let (screened, others) = reached.split_at(harmed.count().min(MAX_SCREENED));
+        let is_affected =
+            |index: &&usize| !is_unaffected(&base.cells[**index], [base.survey, &survey]);
+        let [screened, others] = [screened, others]
+            .map(|indices| indices.iter().filter(is_affected).copied().collect::<Vec<_>>());
+        let (count, reached) = (screened.len(), [screened, others].concat());
         let mut cells = base.cells.to_vec();
         let rerun = |index: usize| {
             let old = &base.cells[reached[index]];
@@ -277,9 +282,7 @@ impl Survey {
 
 /// What a change costs without any failure; `None` if it then fails requests, harms data or breaks an SLO.
 fn calm_costs(old: &Survey, new: &Survey) -> Option<Vec<Sentence>> {
-    let designs = [old, new].map(|survey| survey.design().clone());
-    let samples = Simulator::new(1, 0.0, &Serial).run_on_seed(&designs, old.seed);
-    let [Some(before), Some(after)] = &samples[..] else { return None };
+    let (before, after) = (&old.calm_sample, &new.calm_sample);
     let harms = after.runs[0].against(&before.runs[0]).at_least(Grade::Clear).harms;
     let mut slos = old.calm().objectives.iter().zip(&new.calm().objectives);
     let is_safe = harms.iter().all(|harm| harm.measure.concern() >= Concern::Latency)

@@ -11,7 +11,7 @@ use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
 use super::cell::{Cell, state_of_count};
-use super::survey::{Survey, counted_harms};
+use super::survey::{Survey, counted_harms, evaluate};
 use crate::diagnosis::Profile;
 use crate::diagnosis::answer::MAX_EVENTS_TO_TRACE;
 
@@ -49,7 +49,8 @@ impl Survey {
         }
         cell.subjects.first()?;
         let plan = Arc::new(runner::plan(&cell.incident.scenario(self.design())).ok()?);
-        let (run, _) = self.evaluate(&plan, runner::record(&plan, cell.seed, Level::Full).into());
+        let recording = runner::record(&plan, cell.seed, Level::Full);
+        let (run, _) = evaluate(&self.recordings, &plan, recording.into());
         let shows_harm = |id: &String| match run.summary.metric(id) {
             Some(metric) if Family::of(id) == Family::Latency => {
                 let usual = self.calm().metric(id).and_then(|usual| usual.value);

@@ -9,18 +9,13 @@ use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::load_steps::{Bracket, Step};
 use super::survey::Survey;
 use crate::executor::Serial;
 use crate::experiment::other_seeds::SeedCheck;
-use crate::guidance::advisor::resources::{Bottleneck, bottleneck};
+use crate::guidance::advisor::resources::{Bottleneck, bottleneck, resource_usages};
+use crate::guidance::advisor::system::System;
 use crate::guidance::simulator::{Sample, Simulator};
-
-/// The load doubles up to this multiple of the present load, while a run has at most this many events.
-const MAX_FACTOR: f64 = 64.0;
-const MAX_EVENTS: f64 = 3e6;
-
-/// The number of bisections between the last load that passes and the first that does not.
-const BISECTIONS: usize = 2;
 
 /// No caller waits at this fraction of a saturating load.
 const LIGHT_RATIO: f64 = 0.25;
@@ -58,6 +53,9 @@ impl LoadLimit {
 pub(super) struct LoadTest<'a> {
     survey: &'a Survey,
     design: Document,
+    /// The factor of the design as written.
+    present: f64,
+    simulator: Simulator<'static>,
     /// The SLOs that stand in for the design's, if it has none.
     default_slos: Vec<String>,
 }
@@ -82,15 +80,20 @@ impl<'a> LoadTest<'a> {
             // Cannot fail: the key is at the top level.
             let _ = design.set("objectives", slos.collect());
         }
-        Self { survey, design, default_slos }
+        let present = design.get("global.load").and_then(Value::as_f64).unwrap_or(1.0);
+        let simulator = Simulator::new(1, 0.0, &Serial).reusing(&survey.recordings);
+        Self { survey, design, present, simulator, default_slos }
     }
 
     /// `None` if the load is invalid, or its run is truncated.
     pub(super) fn run(&self, factor: f64) -> Option<Loaded> {
-        let mut design = self.design.clone();
-        design.set("global.load", json!(factor)).ok()?;
-        let sample =
-            Simulator::new(1, 0.0, &Serial).run_on_seed(&[design], self.survey.seed).pop()??;
+        let sample = if factor == self.present && self.default_slos.is_empty() {
+            self.survey.calm_sample.clone()
+        } else {
+            let mut design = self.design.clone();
+            design.set("global.load", json!(factor)).ok()?;
+            self.simulator.run_on_seed(&[design], self.survey.seed).pop()??
+        };
         let broken = Self::broken_slos(&sample.runs[0], self.survey.calm());
         (!sample.is_truncated()).then_some(Loaded { factor, sample, broken })
     }
@@ -123,32 +126,53 @@ impl<'a> LoadTest<'a> {
     }
 
     /// The runs at the highest factor that passes, and at the lowest that does not.
-    fn search(&self, present: f64) -> (Option<Loaded>, Option<Loaded>) {
-        let mut passed: Vec<Loaded> = Vec::new();
-        let mut failed: Option<Loaded> = None;
-        let mut next = Some(present);
-        let mut bisections = 0;
-        while let Some(loaded) = next.and_then(|factor| self.run(factor)) {
-            let is_affordable =
-                loaded.factor == present || 2.0 * loaded.sample.runs[0].events as f64 <= MAX_EVENTS;
-            if loaded.broken.is_empty() {
-                passed.push(loaded);
-            } else {
-                failed = Some(loaded);
+    fn search(&self) -> (Option<Loaded>, Option<Loaded>) {
+        let Some(first) = self.run(self.present) else { return (None, None) };
+        if !first.broken.is_empty() {
+            let lighter = [0.5, LIGHT_RATIO].map(|ratio| ratio * self.present);
+            let mut failed = first;
+            for loaded in lighter.into_iter().map_while(|factor| self.run(factor)) {
+                if loaded.broken.is_empty() {
+                    return self.first_confirmed([loaded].into_iter(), Some(failed));
+                }
+                failed = loaded;
             }
-            next = match (passed.last().map(|it| it.factor), failed.as_ref().map(|it| it.factor)) {
-                (Some(low), Some(high)) => {
-                    bisections += 1;
-                    (bisections <= BISECTIONS && high > present).then(|| f64::midpoint(low, high))
-                }
-                (Some(low), None) => {
-                    (is_affordable && low < MAX_FACTOR * present).then_some(2.0 * low)
-                }
-                (None, high) => high.map(|it| it / 2.0).filter(|it| *it >= LIGHT_RATIO * present),
-            };
+            return (None, Some(failed));
         }
-        while let Some(mut loaded) = passed.pop() {
-            self.confirm(&mut loaded);
+        let (step, failed) = self.climb(first);
+        let steps = std::iter::successors(Some(step), |step| step.rounder());
+        self.first_confirmed(steps.filter_map(|it| self.run(self.present * it.ratio())), failed)
+    }
+
+    /// The highest step that passes on one seed, and the run of the next. `passed` is the run at the present load.
+    fn climb(&self, mut passed: Loaded) -> (Step, Option<Loaded>) {
+        let (mut bracket, mut failed) = (Bracket::default(), None);
+        while let Some(step) = bracket.next(passed.utilisation(), passed.sample.runs[0].events) {
+            match self.run(self.present * step.ratio()) {
+                Some(loaded) if loaded.broken.is_empty() => {
+                    bracket.pass(step);
+                    passed = loaded;
+                }
+                Some(loaded) => {
+                    bracket.fail(step);
+                    failed = Some(loaded);
+                }
+                None => bracket.exclude(step),
+            }
+        }
+        (bracket.passed(), failed)
+    }
+
+    /// The first of ever lighter runs that passes on further seeds too, and the last that does not.
+    fn first_confirmed(
+        &self,
+        runs: impl Iterator<Item = Loaded>,
+        mut failed: Option<Loaded>,
+    ) -> (Option<Loaded>, Option<Loaded>) {
+        for mut loaded in runs {
+            if loaded.broken.is_empty() {
+                self.confirm(&mut loaded);
+            }
             if loaded.broken.is_empty() {
                 return (Some(loaded), failed);
             }
@@ -157,20 +181,29 @@ impl<'a> LoadTest<'a> {
         (None, failed)
     }
 
-    pub(super) fn bottleneck(&self, loaded: &Loaded, present: f64) -> Option<Bottleneck> {
-        let light = self.run(present.min(LIGHT_RATIO * loaded.factor))?;
+    pub(super) fn bottleneck(&self, loaded: &Loaded) -> Option<Bottleneck> {
+        let light = self.run(self.present.min(LIGHT_RATIO * loaded.factor))?;
         bottleneck(&loaded.sample, &light.sample, loaded.factor / light.factor)
     }
 }
 
+impl Loaded {
+    /// The utilisation of the busiest resource.
+    fn utilisation(&self) -> f64 {
+        let system = System::new(&self.sample.document).ok();
+        let usages = system.map_or_default(|it| resource_usages(&it, &self.sample.runs[0]));
+        usages.iter().map(|usage| usage.mean).fold(0.0, f64::max)
+    }
+}
+
 impl Survey {
-    /// Doubles the load until an SLO no longer passes, and then bisects. A design without SLOs gets 99 % availability and twice its p99.
+    /// Finds the load at which an SLO no longer passes. A design without SLOs gets 99 % availability and twice its p99.
     pub fn load(&self) -> LoadLimit {
         let test = LoadTest::new(self);
-        let present = self.design().get("global.load").and_then(Value::as_f64).unwrap_or(1.0);
-        let (passed, failed) = test.search(present);
+        let present = test.present;
+        let (passed, failed) = test.search();
         let holds = passed.as_ref().map(|loaded| loaded.factor);
-        let bottleneck = failed.as_ref().and_then(|loaded| test.bottleneck(loaded, present));
+        let bottleneck = failed.as_ref().and_then(|loaded| test.bottleneck(loaded));
         let assumed_limit = bottleneck.as_ref().and_then(|found| {
             let (path, resource) = (found.assumed_value_path.as_ref()?, found.noun.clause());
             Some(format!("The real capacity is unknown. The model is limited by {resource}, but `{path}` was assumed, not measured. Set that value, or pass `kubectl top pods` output to `netsplit model`."))

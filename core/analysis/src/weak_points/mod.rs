@@ -11,7 +11,7 @@
 //! | `suffering`, `cell` | rank the harms of one incident |
 //! | `words` | states them |
 //! | `explanation` | traces the cause of one cell |
-//! | `load` | raises the load until an SLO fails |
+//! | `load`, `load_steps` | raise the load until an SLO fails |
 //! | `table` | lays out finished cells, without a run |
 //! | `comparison` | finds what is worse in a cell than before |
 //! | `retest` | runs the same incidents on a changed design |
@@ -26,6 +26,7 @@ mod comparison;
 mod explanation;
 mod incident;
 mod load;
+mod load_steps;
 mod own_incident;
 mod remedies;
 mod retest;

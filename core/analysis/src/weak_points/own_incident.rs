@@ -28,7 +28,8 @@ pub(super) fn own_incident_cost(
     executor: &dyn Executor,
 ) -> Option<Sentence> {
     let designs = [old.as_written.clone()?, new.as_written.clone()?];
-    let samples = Simulator::new(1, 0.0, executor).run_on_seed(&designs, old.seed);
+    let samples =
+        Simulator::new(1, 0.0, executor).reusing(&old.recordings).run_on_seed(&designs, old.seed);
     let [Some(before), Some(after)] = &samples[..] else { return None };
     let runs: [&Summary; 2] = [&before.runs[0], &after.runs[0]];
     let slos = runs[0].objectives.iter().zip(&runs[1].objectives).zip(&after.plan.goals);

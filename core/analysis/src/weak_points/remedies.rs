@@ -32,7 +32,7 @@ impl Survey {
     pub(super) fn propose(&self, cell: &Cell) -> Option<Vec<Proposal>> {
         let scenario = cell.incident.scenario(self.design());
         let fault = scenario.scenario().ok()?.faults.len() - 1;
-        let mut simulator = Simulator::new(SEEDS, EVENT_BUDGET, &Serial).reusing(&self.fault_free);
+        let mut simulator = Simulator::new(SEEDS, EVENT_BUDGET, &Serial).reusing(&self.recordings);
         let (run, _) = self.simulate(&runner::plan(&scenario).ok()?.into(), cell.seed);
         let failing = simulator.start_from(&scenario, &run, cell.seed);
         let is_known =
@@ -64,20 +64,21 @@ impl Survey {
             let mut harms =
                 harms.filter(|it| it.values.is_none() && state_of_count(it) == cell.state);
             let damage = harms.find(|harm| !harm.is_unrelated).map(|harm| harm.damage);
-            let added = |damage| list.count(damage).saturating_sub(self.calm.harms.count(damage));
+            let added =
+                |damage| list.count(damage).saturating_sub(self.calm.rerun.harms.count(damage));
             let is_broken = |(name, holds, _): &(&str, CheckOutcome, &str)| {
                 *holds == CheckOutcome::No && cell.guarantees.iter().any(|it| it == name)
             };
             return damage.map_or(0, added) as f64
                 + check_results(run).filter(is_broken).count() as f64;
         }
-        let victims = self.calm.harms.flows.iter().filter(|(victim, _)| match cell.state {
+        let victims = self.calm.rerun.harms.flows.iter().filter(|(victim, _)| match cell.state {
             State::Spreads => self.usage.avoids(victim, &cell.incident.nodes),
             State::Fails => matches!(victim, Victim::Requests(_)),
             _ => true,
         });
         let excess = |(victim, calm): (&Victim, &Flow)| {
-            let usual = usual_latency(calm, self.calm.harms.end);
+            let usual = usual_latency(calm, self.calm.rerun.harms.end);
             let limit = if cell.state == State::Fails {
                 stall_limit(usual)
             } else {
@@ -90,7 +91,7 @@ impl Survey {
                     .filter(|it| it.has_failed || it.latency(list.end).as_secs() > limit);
                 harmed.count() as f64 / work.len().max(1) as f64
             };
-            (ratio(list) - ratio(&self.calm.harms)).max(0.0) * calm.work.len() as f64
+            (ratio(list) - ratio(&self.calm.rerun.harms)).max(0.0) * calm.work.len() as f64
         };
         victims.map(excess).sum()
     }
@@ -105,9 +106,9 @@ impl Survey {
         let goal = Goal {
             targets: slos.map(|index| Target::slo_as_assumed(plan, index)).collect(),
             triggers: Some(Vec::new()),
-            bottleneck: test.bottleneck(&loaded, limit.present).map(|found| found.resource),
+            bottleneck: test.bottleneck(&loaded).map(|found| found.resource),
         };
-        let simulator = Simulator::new(SEEDS, EVENT_BUDGET, &Serial);
+        let simulator = Simulator::new(SEEDS, EVENT_BUDGET, &Serial).reusing(&self.recordings);
         let failing = simulator.run_all_seeds(&loaded.sample.document).ok()?;
         (!goal.targets.is_empty()).then(|| Proposal::all(&goal, &failing, &simulator))
     }

@@ -20,9 +20,18 @@ pub(super) fn same_incident(changed: &Survey, old: &Incident) -> Incident {
     Incident { timing, ..new.clone() }
 }
 
+/// True if a cell of `old` is certain to be the same in `new`.
+pub(super) fn is_unaffected(cell: &Cell, [old, new]: [&Survey; 2]) -> bool {
+    same_incident(new, &cell.incident) == cell.incident
+        && cell.activity.is_unaffected(&old.plan, &new.plan)
+}
+
 /// What is worse in a cell than in an equally long run of `incident` on the unchanged design.
-fn regressions(cell: &Cell, old: &Survey, incident: &Incident) -> Vec<Regression> {
+fn regressions(cell: &Cell, [old, new]: [&Survey; 2], incident: &Incident) -> Vec<Regression> {
     let incident = Incident { timing: cell.incident.timing, ..incident.clone() };
+    if incident == cell.incident && cell.activity.is_unaffected(&new.plan, &old.plan) {
+        return Vec::new();
+    }
     cell.regressions(&old.cell_on_seed(&incident, cell.seed).record())
 }
 
@@ -48,12 +57,8 @@ pub(crate) fn cost_in_rows(
     seed: u32,
     simulator: &Simulator<'_>,
 ) -> Option<Sentence> {
-    let fault_free = simulator.fault_free();
-    let survey = |side: usize| {
-        let mut survey = Survey::new(designs[side], seed).ok()?;
-        survey.fault_free = fault_free.clone();
-        Some(survey)
-    };
+    let recordings = simulator.recordings();
+    let survey = |side: usize| Survey::for_comparison(designs[side], seed, &recordings);
     let [Some(old), Some(new)] = &map_in_memory(simulator.executor, 2, &survey)[..] else {
         return None;
     };
@@ -64,7 +69,7 @@ pub(crate) fn cost_in_rows(
             return in_brief_hangs(old, new);
         };
         let cell = new.cell_on_seed(&same_incident(new, incident), seed);
-        let found = (cell.state >= State::Fails).then(|| regressions(&cell, old, incident));
+        let found = (cell.state >= State::Fails).then(|| regressions(&cell, [old, new], incident));
         found.into_iter().flatten().filter(Regression::is_severe).take(1).collect()
     };
     let mut worse = map(simulator.executor, incidents.len() + 1, &retest).concat();
@@ -73,12 +78,17 @@ pub(crate) fn cost_in_rows(
 }
 
 /// True if a change makes a cell worse on the first seed. Requests that fail instead of stalling are no worse off.
-pub(crate) fn worsens_cell(designs: [&Document; 2], key: &CellKey) -> Option<bool> {
-    let [old, new] = designs.map(|design| Survey::new(design, DEFAULT_SEED).ok());
+pub(crate) fn worsens_cell(
+    designs: [&Document; 2],
+    key: &CellKey,
+    simulator: &Simulator<'_>,
+) -> Option<bool> {
+    let recordings = simulator.recordings();
+    let [old, new] = designs.map(|it| Survey::for_comparison(it, DEFAULT_SEED, &recordings));
     let (old, new) = old.zip(new)?;
     let incident = incident_of(old.design(), key)?;
     let after = new.cell_on_seed(&same_incident(&new, &incident), DEFAULT_SEED);
-    Some(regressions(&after, &old, &incident).iter().any(|regression| !regression.is_trade))
+    Some(regressions(&after, [&old, &new], &incident).iter().any(|it| !it.is_trade))
 }
 
 /// States the first regression, and counts those like it.

@@ -12,8 +12,8 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
-use netsplit_scenario::evaluation::fault_free_runs::FaultFreeRuns;
 use netsplit_scenario::evaluation::harm_list::{HarmList, Victim};
+use netsplit_scenario::evaluation::recordings::{Effort, Recordings};
 use netsplit_scenario::results::{Damage, Declaration};
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
@@ -32,12 +32,26 @@ use super::usage::Usage;
 use super::words::{CELL_WIDTH, NARROW_CELL_WIDTH, Wording};
 use crate::diagnosis::review::{Impact, MeasuredHarm, Rerun};
 use crate::distinct::distinct;
+use crate::experiment::activity::Activity;
 use crate::experiment::diagnosis::diagnosed_run;
 use crate::experiment::other_seeds::further_seeds;
-use crate::guidance::simulator::without_lesson;
+use crate::guidance::simulator::{Sample, without_lesson};
 
 /// A harm that ends within this many seconds of the end of the run may not be over.
 const END_MARGIN: f64 = 1.0;
+
+/// A run without an incident.
+pub(super) struct Baseline {
+    pub(super) rerun: Rerun,
+    activity: Activity,
+}
+
+impl Baseline {
+    fn of(run: Run, harms: HarmList) -> Self {
+        let activity = Activity::of(&run.plan, &run.recording);
+        Self { rerun: Rerun { summary: run.summary, harms }, activity }
+    }
+}
 
 /// A design without its own incidents, its calm run, and the incidents to try on it.
 pub struct Survey {
@@ -48,10 +62,12 @@ pub struct Survey {
     pub(super) seed: u32,
     incidents: Incidents,
     pub(super) usage: Usage,
-    pub(super) calm: Rerun,
+    pub(super) calm: Baseline,
+    /// The same run, as the search for a fix compares it.
+    pub(super) calm_sample: Sample,
     /// The calm run for each other duration that an incident may need. Each is simulated on first use.
-    baselines: Vec<(Span, OnceLock<Option<Rerun>>)>,
-    pub(super) fault_free: FaultFreeRuns,
+    baselines: Vec<(Span, OnceLock<Option<Baseline>>)>,
+    pub(super) recordings: Recordings,
 }
 
 impl Survey {
@@ -60,24 +76,49 @@ impl Survey {
     /// # Errors
     /// If the scenario is invalid, or that run is truncated.
     pub fn new(document: &Document, seed: u32) -> Result<Self, Issues> {
+        Self::with_calm_run(document, seed, Recordings::default(), &|plan| {
+            diagnosed_run(plan, seed)
+        })
+    }
+
+    /// The survey of a design that is only compared with another, so that its calm run needs no notices.
+    pub(super) fn for_comparison(
+        document: &Document,
+        seed: u32,
+        recordings: &Recordings,
+    ) -> Option<Self> {
+        // `Usage` reads the trace.
+        let run = |plan: &Arc<Plan>| {
+            evaluate(recordings, plan, runner::record(plan, seed, Level::Full).into()).0
+        };
+        Self::with_calm_run(document, seed, recordings.clone(), &run).ok()
+    }
+
+    fn with_calm_run(
+        document: &Document,
+        seed: u32,
+        recordings: Recordings,
+        simulate: &dyn Fn(&Arc<Plan>) -> Run,
+    ) -> Result<Self, Issues> {
         runner::plan(document)?;
         let design = without_incidents(document)?;
         let scenario = design.scenario()?;
         let plan = Arc::new(runner::plan(&design)?);
-        let Run { recording, summary, .. } = diagnosed_run(&plan, seed);
-        if summary.truncated.is_some() {
+        let run = simulate(&plan);
+        if run.summary.truncated.is_some() {
             let problem = "the run without failures was truncated, so there is nothing to compare with; shorten the duration or lower the request rate";
             return Err(Issue::whole(problem.to_owned()).into());
         }
         let incidents = Incidents::of(&plan, &scenario.write());
         let timings = incidents.usual.iter().chain(&incidents.total_outages).map(|it| it.timing);
         let durations = distinct(timings.flat_map(|it| [it.duration, it.extended().duration]));
-        let harms = HarmList::of(&EvaluationContext::new(&plan, &recording));
+        let calm_sample = Sample::of_run(&design, &run, seed);
         Ok(Self {
-            usage: Usage::of(&scenario, &plan, &recording),
-            calm: Rerun { summary, harms },
+            usage: Usage::of(&scenario, &plan, &run.recording),
+            calm: Baseline::of(run, calm_sample.runs[0].harms().clone()),
+            calm_sample,
             baselines: durations.into_iter().map(|it| (it, OnceLock::new())).collect(),
-            fault_free: FaultFreeRuns::default(),
+            recordings,
             as_written: Some(without_lesson(document)).filter(|it| has_incidents(it, &design)),
             design,
             plan,
@@ -93,7 +134,12 @@ impl Survey {
 
     /// The results of the calm run. Each cell simulates about as many events.
     pub fn calm(&self) -> &Summary {
-        &self.calm.summary
+        &self.calm.rerun.summary
+    }
+
+    /// The reruns so far, without the traced ones, and those that confirm the load on further seeds.
+    pub fn effort(&self) -> Effort {
+        self.recordings.effort()
     }
 
     /// The caveats of the calm run, and the guesses of an import that every cell rests on.
@@ -151,9 +197,11 @@ impl Survey {
     }
 
     /// Replaces a cell with its run on a further seed, if data is harmed only there.
-    pub(super) fn settle(&self, cell: Cell) -> Cell {
-        let other = self.unlucky_seed(&cell).map(|seed| self.cell_on_seed(&cell.incident, seed));
-        other.filter(|other| other.state > cell.state).unwrap_or(cell)
+    pub(super) fn settle(&self, mut cell: Cell) -> Cell {
+        let Some(seed) = self.unlucky_seed(&mut cell) else { return cell };
+        let other = self.cell_on_seed(&cell.incident, seed);
+        cell.activity.add(&other.activity);
+        if other.state > cell.state { Cell { activity: cell.activity, ..other } } else { cell }
     }
 
     /// Runs an incident exactly as it is.
@@ -164,15 +212,20 @@ impl Survey {
         };
         let duration = incident.timing.duration;
         let (run, harms) = self.simulate(&Arc::new(plan), seed);
-        let judge = |calm: Option<&Rerun>| {
-            let calm = calm.filter(|_| run.summary.truncated.is_none())?;
+        let judge = |baseline: Option<&Baseline>| {
+            let baseline = baseline.filter(|_| run.summary.truncated.is_none())?;
+            let calm = &baseline.rerun;
             let impact = Impact::of_last_fault(&scenario, (&run, &harms), calm)?;
-            Some(self.judge(incident, seed, (&run, &harms), &calm.summary, impact))
+            let mut activity = Activity::of(&run.plan, &run.recording);
+            activity.add(&baseline.activity);
+            activity.add(&self.calm.activity);
+            let cell = self.judge(incident, seed, (&run, &harms), &calm.summary, impact);
+            Some(Cell { activity, ..cell })
         };
         let simulate_calm = || {
             let plan = runner::plan(&with_duration(&self.design, duration)).ok()?;
-            let (Run { summary, .. }, harms) = self.simulate(&Arc::new(plan), seed);
-            summary.truncated.is_none().then_some(Rerun { summary, harms })
+            let (run, harms) = self.simulate(&Arc::new(plan), seed);
+            run.summary.truncated.is_none().then(|| Baseline::of(run, harms))
         };
         let unshared = OnceLock::new();
         let mut shared = self.baselines.iter().filter(|_| seed == self.seed);
@@ -240,11 +293,12 @@ impl Survey {
             impact: impact.text,
             subjects: evidence.subjects(),
             harms: harms.clone(),
+            activity: Activity::default(),
         }
     }
 
-    /// A further seed on which an incident loses data or breaks a guarantee, although the first seed does not.
-    fn unlucky_seed(&self, cell: &Cell) -> Option<u32> {
+    /// A further seed on which an incident loses data or breaks a guarantee, although the first seed does not. It adds to the cell's activity.
+    fn unlucky_seed(&self, cell: &mut Cell) -> Option<u32> {
         let incident = &cell.incident;
         let guarantees = self.plan.goals.iter().map(|(_, goal)| goal);
         let guarantees: Vec<_> = guarantees
@@ -259,7 +313,7 @@ impl Survey {
         let is_open = cell.state != State::LosesData
             && cell.untested.is_none()
             && incident.key.failure != FailureMode::Slow
-            && lost_data(&self.calm.harms) == 0;
+            && lost_data(&self.calm.rerun.harms) == 0;
         if !is_open || !incident.nodes.iter().any(is_at_risk) {
             return None;
         }
@@ -273,7 +327,8 @@ impl Survey {
         let plan = Arc::new(runner::plan(&incident.scenario(&self.design)).ok()?);
         let seeds = (1..=further_seeds(self.calm().events)).map(|it| self.seed.wrapping_add(it));
         seeds.into_iter().find(|seed| {
-            let recording = runner::record(&plan, *seed, Level::Totals);
+            let recording = self.recordings.record(&plan, *seed);
+            cell.activity.add(&Activity::of(&plan, &recording));
             let facts = EvaluationContext::new(&plan, &recording);
             lost_data(&HarmList::of(&facts)) > 0
                 || evaluation::check(&facts, &is_kept).iter().any(|it| it.holds == CheckOutcome::No)
@@ -281,21 +336,25 @@ impl Survey {
     }
 
     pub(super) fn simulate(&self, plan: &Arc<Plan>, seed: u32) -> (Run, HarmList) {
-        self.evaluate(plan, self.fault_free.record(plan, seed))
-    }
-
-    pub(super) fn evaluate(&self, plan: &Arc<Plan>, recording: Arc<Recording>) -> (Run, HarmList) {
-        let facts = EvaluationContext::new(plan, &recording);
-        skip_fault_free_run(&facts);
-        self.fault_free.offer_to(&facts);
-        let (summary, harms) = (runner::evaluate_trial(&facts), HarmList::of(&facts));
-        drop(facts);
-        (Run { plan: Arc::clone(plan), recording, summary }, harms)
+        evaluate(&self.recordings, plan, self.recordings.record(plan, seed))
     }
 
     pub(super) fn names(&self) -> Names<'_> {
         Names(&self.plan.shape.topology)
     }
+}
+
+pub(super) fn evaluate(
+    recordings: &Recordings,
+    plan: &Arc<Plan>,
+    recording: Arc<Recording>,
+) -> (Run, HarmList) {
+    let facts = EvaluationContext::new(plan, &recording);
+    skip_fault_free_run(&facts);
+    recordings.offer_to(&facts);
+    let (summary, harms) = (runner::evaluate_trial(&facts), HarmList::of(&facts));
+    drop(facts);
+    (Run { plan: Arc::clone(plan), recording, summary }, harms)
 }
 
 fn lost_data(harms: &HarmList) -> u64 {

@@ -11,8 +11,8 @@ use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;
 
 use super::defaults::first_election_end;
-use super::fault_free_runs::FaultFreeRuns;
 use super::incident::is_incident_metric;
+use super::recordings::Recordings;
 use super::requests::{MeasuredRequests, Totals, allowed_failure_ratio};
 use crate::planner::faults::disabled_fault;
 
@@ -139,7 +139,7 @@ impl Rerun {
         }
         let (plan, seed) = (Arc::new(plan), facts.recording.seed?);
         let recording = match (facts.recording.sampled, u32::try_from(seed.0)) {
-            (0, Ok(seed)) => FaultFreeRuns::offered_to(facts).record(&plan, seed),
+            (0, Ok(seed)) => Recordings::offered_to(facts).record(&plan, seed),
             (interval, _) => {
                 let level = if interval == 0 { Level::Totals } else { Level::Sample(interval) };
                 Arc::new(Simulation::at_level(Arc::clone(&plan), seed, level).run())

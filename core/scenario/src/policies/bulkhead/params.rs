@@ -38,12 +38,12 @@ choices! {
 
 impl Bulkhead {
     /// True if the bulkhead treats the callee's instances separately.
-    pub(crate) fn is_per_instance(&self) -> bool {
+    pub fn is_per_instance(&self) -> bool {
         self.sticky || self.instance_permits.iter().any(|limit| *limit > 0)
     }
 
     /// True if the bulkhead wraps the retries.
-    pub(crate) fn counts_calls(&self) -> bool {
+    pub fn counts_calls(&self) -> bool {
         self.counts == PermitHolder::Calls
     }
 }

@@ -1,4 +1,6 @@
-//! Shares the run of a design without its faults between all that compare with it: verdicts, the Impact, triggers and fixes.
+//! Simulates the reruns of an analysis, and counts them.
+//!
+//! It shares the run of a design without its faults between all that compare with it: verdicts, the Impact, triggers and fixes.
 
 use std::cell::OnceCell;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -57,11 +59,27 @@ impl Key {
     }
 }
 
-/// The latest runs without injected faults. They have no trace. Clones share them, also between threads.
-#[derive(Clone, Default, Debug)]
-pub struct FaultFreeRuns(Arc<Mutex<Vec<(Key, Slot)>>>);
+/// The work that [`Recordings::record`] has done.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct Effort {
+    /// The number of simulations.
+    pub simulations: u64,
+    /// The number of their events.
+    pub events: u64,
+}
 
-struct Offered(OnceCell<FaultFreeRuns>);
+#[derive(Default, Debug)]
+struct Shared {
+    /// The latest runs without injected faults.
+    runs: Vec<(Key, Slot)>,
+    effort: Effort,
+}
+
+/// Records runs without a trace, and keeps those that many others are compared with. Clones share them, also between threads.
+#[derive(Clone, Default, Debug)]
+pub struct Recordings(Arc<Mutex<Shared>>);
+
+struct Offered(OnceCell<Recordings>);
 
 impl Derived for Offered {
     fn of(_: &EvaluationContext<'_>) -> Self {
@@ -69,7 +87,7 @@ impl Derived for Offered {
     }
 }
 
-impl FaultFreeRuns {
+impl Recordings {
     /// Makes the evaluation of a run use them.
     pub fn offer_to(&self, facts: &EvaluationContext<'_>) {
         facts.get::<Offered>().0.get_or_init(|| self.clone());
@@ -81,9 +99,20 @@ impl FaultFreeRuns {
 
     /// The recording of any plan, without a trace. If the plan has no injected fault, it is shared.
     pub fn record(&self, plan: &Arc<Plan>, seed: u32) -> Arc<Recording> {
-        let simulation =
-            || Simulation::at_level(Arc::clone(plan), Seed(seed.into()), Level::Totals);
-        Arc::clone(self.slot(plan, seed).get_or_init(|| Arc::new(simulation().run())))
+        let simulate = || {
+            let recording =
+                Simulation::at_level(Arc::clone(plan), Seed(seed.into()), Level::Totals).run();
+            let effort = &mut self.shared().effort;
+            effort.simulations += 1;
+            effort.events += recording.events;
+            Arc::new(recording)
+        };
+        Arc::clone(self.slot(plan, seed).get_or_init(simulate))
+    }
+
+    /// The work so far.
+    pub fn effort(&self) -> Effort {
+        self.shared().effort
     }
 
     /// Like [`Self::record`], if the recording is known.
@@ -102,7 +131,7 @@ impl FaultFreeRuns {
         let Some(key) = is_calm.then(|| Key::of(plan, seed)).flatten() else {
             return Slot::default();
         };
-        let mut runs = self.runs();
+        let runs = &mut self.shared().runs;
         let known = runs.iter().position(|(other, _)| *other == key);
         let slot = known.map_or_default(|index| runs.remove(index).1);
         let bytes = |(_, slot): &(Key, Slot)| slot.get().map_or(0, |it| it.memory());
@@ -113,7 +142,7 @@ impl FaultFreeRuns {
         slot
     }
 
-    fn runs(&self) -> MutexGuard<'_, Vec<(Key, Slot)>> {
+    fn shared(&self) -> MutexGuard<'_, Shared> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
