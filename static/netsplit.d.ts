@@ -4026,7 +4026,566 @@ export type ScenarioFields<Short> = {
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. If the scenario names only one region, the default is the zone `a` of that region. */
     zones?: string[] | Shorthand<Short, string>;
   } | {
-    product: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda";
+    amount?: number;
+    apply?: string | Shorthand<Short, 0> | null;
+    at_once?: boolean;
+    at_rest?: (string | Shorthand<Short, 0>)[];
+    attempts?: number;
+    authenticate?: {
+      /** Time that the service takes to verify the credentials of one request. Verifying credentials occupies a thread, even for a forged request. Default: `"1ms"`. */
+      work?: string | Shorthand<Short, 0>;
+    } | null;
+    autoscale?: {
+      /** The autoscaler's stabilisation windows and scaling rate limits. By default, one scale-up can raise the replica count to twice the current count or to 4 replicas, whichever is higher. By default, the autoscaler waits 5 minutes before it scales down. */
+      behavior?: {
+        /** The autoscaler's rules for scaling down. By default, the autoscaler may remove any number of replicas after a stabilisation window of 5 minutes. */
+        down?: {
+          /** Maximum percentage of the current replicas that the autoscaler may add or remove per `period`. Range: 1% to 10000%. */
+          percent?: string | Shorthand<Short, 0> | null;
+          /** The time period to which the autoscaler's `pods` and `percent` limits apply. Range: 100ms to 1800s. It has no effect without `pods` or `percent`. Default: `"15s"`. */
+          period?: string | Shorthand<Short, 0>;
+          /** Maximum number of replicas that the autoscaler may add or remove per `period`. Range: 1 to 1000. */
+          pods?: number | null;
+          /** Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes). Default: `"max"`. */
+          select?: "max" | "min" | "disabled";
+          /** How far utilisation may deviate from the target, as a percentage of the target, before the autoscaler scales up (in `behavior.up`) or down (in `behavior.down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
+          tolerance?: string | Shorthand<Short, 0> | null;
+          /** Stabilisation window: how long the autoscaler must keep recommending a scale-up or scale-down before it applies the change. To prevent flapping, a scale-up uses the lowest replica count recommended during the stabilisation window, and a scale-down uses the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
+          window?: string | Shorthand<Short, 0> | null;
+        };
+        /** The autoscaler's rules for scaling up. By default, the autoscaler may add 4 replicas or double the replica count every 15 s, whichever adds more. */
+        up?: {
+          /** Maximum percentage of the current replicas that the autoscaler may add or remove per `period`. Range: 1% to 10000%. */
+          percent?: string | Shorthand<Short, 0> | null;
+          /** The time period to which the autoscaler's `pods` and `percent` limits apply. Range: 100ms to 1800s. Default: `"15s"`. */
+          period?: string | Shorthand<Short, 0>;
+          /** Maximum number of replicas that the autoscaler may add or remove per `period`. Range: 1 to 1000. */
+          pods?: number | null;
+          /** Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes). Default: `"max"`. */
+          select?: "max" | "min" | "disabled";
+          /** How far utilisation may deviate from the target, as a percentage of the target, before the autoscaler scales up (in `behavior.up`) or down (in `behavior.down`). Defaults to `autoscale.tolerance`. Range: 0% to 100%. */
+          tolerance?: string | Shorthand<Short, 0> | null;
+          /** Stabilisation window: how long the autoscaler must keep recommending a scale-up or scale-down before it applies the change. To prevent flapping, a scale-up uses the lowest replica count recommended during the stabilisation window, and a scale-down uses the highest. The stabilisation window defaults to 0 s for scaling up and 300 s for scaling down. Range: 0s to 3600s. */
+          window?: string | Shorthand<Short, 0> | null;
+        };
+      } | null;
+      /** Target consumer lag per replica, in events (`lagThreshold` in KEDA). If `lag` is set, the autoscaler scales on the service's total consumer lag instead of its utilisation. Range: 1 to 1000000000. */
+      lag?: number | null;
+      /** Maximum number of replicas that the autoscaler may run. Range: 1 to 1000. Default: `10`. */
+      max?: number;
+      /** Alias of `max`. Default: `10`. */
+      max_replicas?: number;
+      /** Minimum number of replicas that the autoscaler keeps. Range: 1 to 1000. Default: `1`. */
+      min?: number;
+      /** Alias of `min`. Default: `1`. */
+      min_replicas?: number;
+      /** Interval between the autoscaler's scaling decisions. Each scaling decision uses the mean utilisation since the previous decision. Range: 100ms to 3600s. Default: `"15s"`. */
+      period?: string | Shorthand<Short, 0>;
+      /** The autoscaler's target utilisation, measured as CPU usage relative to `cpu.request`. For a service without `cpu` settings, utilisation is the percentage of busy threads. Range: 1% to 10000%. It has no effect beside `lag`, which replaces it. Default: `"80%"`. */
+      target?: string | Shorthand<Short, 0>;
+      /** Tolerance: the autoscaler scales only if utilisation deviates from the target by more than this percentage of the target. Range: 0% to 100%. Default: `"10%"`. */
+      tolerance?: string | Shorthand<Short, 0>;
+    } | null;
+    capacity?: number;
+    coalesce?: boolean;
+    compensate_unknown?: boolean;
+    compensations?: number | null;
+    concurrency?: number | null;
+    concurrency_limit?: number | null;
+    connections?: {
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      max?: number;
+      /** Alias of `max`. Default: `100`. */
+      max_connections?: number;
+      /** Maximum number of open connections, idle or in use (`max_connections`). An instance that has reached its connection limit refuses new connections. Range: 1 to 1000000. Default: `100`. */
+      most?: number;
+      /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
+      work?: string | Shorthand<Short, 0>;
+    } | null;
+    contention?: {
+      /** Linear slowdown: the fraction by which each additional concurrent request increases a replica's processing time. Range: 0 to 100. Default: `0.02`. */
+      linear?: number;
+      /** Quadratic slowdown (coherence cost): with n other concurrent requests, a request's processing time grows by the fraction `quadratic` × n². Range: 0 to 100. Default: `0.0`. */
+      quadratic?: number;
+    } | null;
+    copies?: number;
+    cpu?: {
+      /** Number of CPU cores per replica. By default, a replica has 4 cores, or more if its CPU `request` or `limit` exceeds 4 cores. Range: 1 to 1024. */
+      cores?: number | null;
+      /** CPU limit per replica, in cores (CFS quota). A replica that uses up its CPU quota (`limit` times `period`) is throttled until the next period begins. Unlimited if omitted. Range: 0.001 to 1024. */
+      limit?: number | null;
+      /** CFS period: the interval at which the Linux scheduler refills a replica's CPU quota. Range: 1ms to 1s. It has no effect without `limit`. Default: `"100ms"`. */
+      period?: string | Shorthand<Short, 0>;
+      /** Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to the number of cores if there is no limit. Range: 0.001 to 1024. */
+      request?: number | null;
+    } | null;
+    deadlock_timeout?: string | Shorthand<Short, 0>;
+    delay?: string | Shorthand<Short, 0>;
+    eagerness?: number;
+    early_refresh?: number;
+    effects?: Record<string, string> | null;
+    endpoint_delay?: string | Shorthand<Short, 0>;
+    external?: boolean;
+    fencing?: boolean;
+    final_invariants?: (string | Shorthand<Short, 0>)[];
+    flush_interval?: string | Shorthand<Short, 0> | null;
+    fsync?: string | Shorthand<Short, 0>;
+    handlers?: Record<string, ({
+      /** Processing time, as a constant or a distribution. It occupies a thread. */
+      work: string | Shorthand<Short, 0>;
+    } | {
+      /** Calls this node and waits for the response. The handler fails if the call fails. */
+      call: string;
+    } | {
+      /** Calls these nodes concurrently. Every call must succeed. */
+      parallel: string[];
+    } | {
+      /** Calls these nodes without waiting for their responses. */
+      async: string[];
+    } | {
+      /** Reads the request's key from this store, even if the request is a write. */
+      read: string;
+    } | {
+      /** Writes the key to this store if it is unchanged since the preceding `read`; otherwise the handler fails with a conflict. */
+      compare_and_set: string;
+    } | {
+      /** Fails the request at random: a map from HTTP status to probability. */
+      fail: Record<string, string | Shorthand<Short, 0>>;
+    } | {
+      /** A delay that holds the thread and uses no CPU, as a constant or a distribution. */
+      wait: string | Shorthand<Short, 0>;
+    } | {
+      /** Runs one of several lists of steps, chosen at random by weight. */
+      branch: {
+        /** The steps to run if the handler takes this branch. */
+        do: StepFields<Short>[];
+        /** Relative weight of this branch; the probability of taking the branch is its weight divided by the sum of all branch weights. Range: 0 to 1000000000000. Default: `1.0`. */
+        weight?: number;
+      }[];
+    } | {
+      /** Poison requests: this percentage of client requests crashes the replica. */
+      poison: string | Shorthand<Short, 0>;
+    } | {
+      /** Whether a response from the `else` steps counts as degraded (a fallback), which excludes it from goodput. Set `degraded` to false if the `else` steps return a complete response, for example by failing over to another region. Default: `true`. */
+      degraded?: boolean;
+      /** The fallback steps that run if a step in `try` fails. If `else` is empty, the handler ignores the failure and continues. */
+      else?: StepFields<Short>[];
+      /** The steps to attempt first; if one of them fails, the `else` steps run. */
+      try: StepFields<Short>[];
+    } | {
+      /** The cache in which this step looks up the request's key (cache-aside). */
+      cached: string;
+      /** The steps that access the underlying data, which run on a cache miss and on every write. After a cache miss, the value that the `load` steps return is stored in the cache. */
+      load: StepFields<Short>[];
+      /** How a read proceeds if its cache lookup fails. If storing or invalidating a cache entry fails, the handler always ignores the error. Default: `"load"`. */
+      on_error?: "load" | "fail";
+      /** How a write updates or invalidates the cached value. Default: `"invalidate"`. */
+      on_write?: "invalidate" | "event" | "update" | "nothing";
+    } | {
+      /** Number of parallel calls in the fan-out. Range: 1 to 1000. Default: `10`. */
+      calls?: number;
+      /** The node that receives the parallel calls. Each call is routed separately to one of its instances. */
+      fan_out: string;
+      /** Number of fan-out calls that must respond before the handler continues. If `need` is omitted or exceeds `calls`, the handler waits for all responses. A request that continues without all fan-out responses counts as a fallback (degraded response). Range: 0 to 1000. */
+      need?: number | null;
+      /** How long a fan-out waits for all responses; after this time, the handler continues once it has `need` responses. By default, a fan-out ends as soon as the required number of responses (`need`) has arrived. Range: 10us to 3600s. */
+      within?: string | Shorthand<Short, 0> | null;
+    } | {
+      /** The steps to run while the lock is held. The handler releases the lock at the end of this critical section, even if a step fails. If the handler crashes or exceeds its deadline, the lock stays held until its lease expires. */
+      do: StepFields<Short>[];
+      /** The lock service from which this step acquires the lock for the request's key. */
+      locked: string;
+    } | {
+      /** The database that runs the transaction. */
+      at: string;
+      /** Name of the transaction to run, which must be defined in the database's `transactions` parameter. */
+      transaction: string;
+    } | {
+      /** Makes the handler wait until the broker acknowledges the published event. When `confirmed` is true, the handler fails if the broker does not acknowledge the event. Default: `true`. */
+      confirmed?: boolean;
+      /** The topic to which this step publishes an event. */
+      publish: string;
+      /** The broker to which this step publishes the event. */
+      to: string;
+      /** Publishes the new event and acknowledges the consumed event in one atomic transaction, as in Kafka transactions. A transactional publish must go to the same broker that delivered the consumed event. Default: `false`. */
+      transactional?: boolean;
+    } | {
+      /** The service to call, or a load balancer in front of that service. */
+      call: string;
+      /** The name of the handler to run in the called service. */
+      endpoint: string;
+    } | {
+      /** Maximum number of loop iterations that run concurrently. Range: 1 to 10000. Default: `1`. */
+      concurrency?: number;
+      /** The steps to run in each iteration of the loop. */
+      do: StepFields<Short>[];
+      /** Number of times that the handler runs the steps in `do`. Range: 0 to 10000. */
+      repeat: number;
+    } | {
+      /** Lists of steps that the handler runs concurrently, waiting for all of them to finish. */
+      parallel: StepFields<Short>[][];
+    } | {
+      /** Lists of steps that the handler starts in the background, without waiting for their results. */
+      async: StepFields<Short>[][];
+    } | {
+      /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
+      correlation: string | Shorthand<Short, 0>;
+      /** Processing time of this handler step. */
+      work: string | Shorthand<Short, 0>;
+    } | {
+      /** Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile. Range: 0% to 100%. */
+      correlation: string | Shorthand<Short, 0>;
+      /** Time for which this step holds the thread without using the CPU. */
+      wait: string | Shorthand<Short, 0>;
+    })[]>;
+    hit_rate?: string | Shorthand<Short, 0> | null;
+    hit_ratio?: string | Shorthand<Short, 0> | null;
+    idempotency?: {
+      /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
+      answers?: boolean;
+      /** Stores each idempotency key on disk, atomically with its write. If `durable` is false, idempotency keys are held only in memory and are lost in a crash. Default: `true`. */
+      durable?: boolean;
+      /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
+      duration?: string | Shorthand<Short, 0>;
+      /** Retention: how long the store keeps an idempotency key after responding to the write. Range: 1ms to 31536000s. Default: `"86400s"`. */
+      lasts?: string | Shorthand<Short, 0>;
+      /** How the store handles a retry that arrives while an earlier attempt with the same idempotency key is still committing. Default: `"wait"`. */
+      overlap?: "wait" | "refuse" | "ignore";
+      /** Stores the first response with the idempotency key and returns that response to retries. If responses are not stored (`store_responses` is false), retrying a write that has already completed returns a conflict error. Default: `true`. */
+      store_responses?: boolean;
+      /** Alias of `duration`. Default: `"86400s"`. */
+      ttl?: string | Shorthand<Short, 0>;
+    } | null;
+    idempotent?: boolean;
+    in_process?: boolean;
+    instances?: number | number | null;
+    invariants?: (string | Shorthand<Short, 0>)[];
+    isolation?: "read-committed" | "snapshot" | "serializable" | "serializable-snapshot";
+    jitter?: string | Shorthand<Short, 0>;
+    keeps?: "disk" | "memory";
+    kind?: Spellings<Short, "balancer"> | "service" | "store" | "cache" | "broker" | "orchestrator" | "database";
+    label?: string | null;
+    lease?: string | Shorthand<Short, 0>;
+    limit?: string | Shorthand<Short, 0> | null;
+    liveness?: {
+      /** Whether the probe opens a TCP connection or sends an HTTP request. Default: `"http"`. */
+      check?: "tcp" | "http";
+      /** Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run begins skip the initial delay. Range: 0s to 3600s. Default: `"0s"`. */
+      delay?: string | Shorthand<Short, 0>;
+      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. If `endpoint` is omitted, an HTTP probe still waits for a free thread on the replica, but runs no handler. */
+      endpoint?: string | null;
+      /** Failure threshold: the number of consecutive failed probes after which the replica is marked not ready (readiness) or is restarted (liveness). Range: 1 to 10000. Default: `3`. */
+      failures?: number;
+      /** Interval between probes. Range: 1ms to 3600s. Default: `"10s"`. */
+      period?: string | Shorthand<Short, 0>;
+      /** Success threshold: the number of consecutive passed probes after which the replica is ready. The success threshold of a liveness probe must be 1. Range: 1 to 10000. Default: `1`. */
+      successes?: number;
+      /** Timeout of one probe, including the time that the probe waits for a free thread. Range: 100us to 3600s. Default: `"1s"`. */
+      timeout?: string | Shorthand<Short, 0>;
+    } | null;
+    longest?: string | Shorthand<Short, 0>;
+    max_attempts?: number;
+    max_compensation_attempts?: number | null;
+    max_entries?: number;
+    max_timeout?: string | Shorthand<Short, 0>;
+    out_of_memory?: {
+      /** Maximum number of running and queued requests that a replica can hold before it runs out of memory. Range: 1 to 10000000. Default: `1000`. */
+      requests?: number;
+    } | null;
+    outbox?: {
+      /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
+      capture?: {
+        /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
+        checkpoint?: number;
+      } | null;
+      /** Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox relay polls the outbox table. */
+      cdc?: {
+        /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
+        checkpoint?: number;
+      } | null;
+      /** Alias of `cdc`. */
+      change_data_capture?: {
+        /** Checkpoint interval: the number of events that the change data capture (CDC) relay publishes between saves of its log position. After a crash, the CDC relay republishes every event since its last checkpoint. Range: 1 to 1000000. Default: `100`. */
+        checkpoint?: number;
+      } | null;
+      /** How often the outbox relay polls for unpublished events. The outbox relay retries a failed publish at its next poll. Range: 100us to 3600s. Default: `"100ms"`. */
+      poll?: string | Shorthand<Short, 0>;
+      /** The topic to which the relay publishes the outbox's events. */
+      publish: string;
+      /** Number of relays that poll the outbox without claiming its rows, as when every replica of a service runs a poller. Each publishes every row that is not yet marked as published. Write 1 if the pollers claim rows, as with `FOR UPDATE SKIP LOCKED`. If omitted, one relay is assumed. Range: 1 to 100. It has no effect beside `cdc`, whose log has one reader. */
+      relays?: number | null;
+      /** The broker that hosts the outbox's topic. */
+      to: string;
+    } | null;
+    parallel_steps?: boolean;
+    place?: {
+      /** The node's column in the architecture diagram, counted from the left. Range: 0 to 100. */
+      x: number;
+      /** The node's row in the architecture diagram, counted from the top. Range: 0 to 100. */
+      y: number;
+    } | null;
+    price?: string | Shorthand<Short, 0>;
+    product: "nginx" | "haproxy" | "envoy" | "alb" | "pgbouncer" | "etcd" | "postgresql" | "mysql" | "rds" | "mongodb" | "cassandra" | "redis" | "memcached" | "dynamodb" | "s3" | "kafka" | "rabbitmq" | "sqs" | "celery" | "temporal" | "kubernetes" | "lambda" | null;
+    protocol?: "saga" | Spellings<Short, "two-phase"> | Spellings<Short, "three-phase"> | Spellings<Short, "cooperative"> | Spellings<Short, "2pc"> | Spellings<Short, "3pc"> | Spellings<Short, "cooperative-2pc">;
+    queue?: number | null;
+    queue_size?: number | null;
+    queueing?: {
+      /** Load shedding with controlled delay (`CoDel`): the node rejects requests while their queueing delay stays above a target. Off if omitted. */
+      codel?: {
+        /** How long the queueing delay may stay above `target` before `CoDel` starts to reject requests. Range: 100us to 600s. Default: `"100ms"`. */
+        interval?: string | Shorthand<Short, 0>;
+        /** The queueing delay above which `CoDel` starts to shed load, if the delay persists for `interval`. Range: 10us to 60s. Default: `"5ms"`. */
+        target?: string | Shorthand<Short, 0>;
+      } | null;
+      /** The order in which waiting requests get a thread. Default: `"fifo"`. */
+      order?: "fifo" | "lifo" | "adaptive-lifo" | "priority" | Spellings<Short, "shares"> | Spellings<Short, "weighted-fair-queueing">;
+    };
+    read?: string | Shorthand<Short, 0>;
+    readiness?: {
+      /** Whether the probe opens a TCP connection or sends an HTTP request. Default: `"http"`. */
+      check?: "tcp" | "http";
+      /** Initial delay: the time from the start of a replica to its first probe. Replicas that are already running when the run begins skip the initial delay. Range: 0s to 3600s. Default: `"0s"`. */
+      delay?: string | Shorthand<Short, 0>;
+      /** The handler that an HTTP probe runs, for example a deep check that calls a dependency. If `endpoint` is omitted, an HTTP probe still waits for a free thread on the replica, but runs no handler. */
+      endpoint?: string | null;
+      /** Failure threshold: the number of consecutive failed probes after which the replica is marked not ready (readiness) or is restarted (liveness). Range: 1 to 10000. Default: `3`. */
+      failures?: number;
+      /** Interval between probes. Range: 1ms to 3600s. Default: `"10s"`. */
+      period?: string | Shorthand<Short, 0>;
+      /** Success threshold: the number of consecutive passed probes after which the replica is ready. The success threshold of a liveness probe must be 1. Range: 1 to 10000. Default: `1`. */
+      successes?: number;
+      /** Timeout of one probe, including the time that the probe waits for a free thread. Range: 100us to 3600s. Default: `"1s"`. */
+      timeout?: string | Shorthand<Short, 0>;
+    } | null;
+    registers?: {
+      /** The service registry or broker to which each replica sends heartbeats. */
+      at: string;
+      /** Interval between the heartbeats that each replica sends. Range: 1ms to 3600s. Default: `"3s"`. */
+      every?: string | Shorthand<Short, 0>;
+    } | null;
+    remove_exited?: boolean;
+    replicas?: number | number | null;
+    replicated?: {
+      /** Producer acks: the replicas that must store an event before the broker acknowledges it. Default: `"all"`. */
+      acknowledge?: "none" | "leader" | "all";
+      /** Alias of `acknowledge`. Default: `"all"`. */
+      acks?: "none" | "leader" | "all";
+      /** Heartbeat interval: how often the controller probes the replicas, and how often an idle leader contacts its followers. Range: 1ms to 60s. Default: `"500ms"`. */
+      heartbeat?: string | Shorthand<Short, 0>;
+      /** Maximum replication lag: a follower that stays behind for longer than this is removed from the in-sync replicas (ISR). The leader checks for lagging followers twice per `lag` period. Range: 10ms to 3600s. Default: `"30s"`. */
+      lag?: string | Shorthand<Short, 0>;
+      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. It has no effect without `acknowledge: all`. Default: `2`. */
+      min_in_sync_replicas?: number;
+      /** Alias of `min_in_sync_replicas`. Default: `2`. */
+      min_insync_replicas?: number;
+      /** Alias of `min_in_sync_replicas`. Default: `2`. */
+      min_isr?: number;
+      /** Min in-sync replicas: with `acknowledge: all`, the broker rejects events while the number of in-sync replicas is below this value. Range: 1 to 7. It has no effect without `acknowledge: all`. Default: `2`. */
+      minimum?: number;
+      /** Replication factor: the number of broker replicas, including the leader. A separate controller process elects the leader replica. Range: 2 to 7. Default: `3`. */
+      replicas?: number;
+      /** Alias of `replicas`. Default: `3`. */
+      replication_factor?: number;
+      /** Failover timeout (`broker.session.timeout.ms`): the controller replaces a leader that has not responded for this long, and removes such a follower from the in-sync replicas (ISR). Range: 2ms to 3600s. Default: `"6s"`. */
+      timeout?: string | Shorthand<Short, 0>;
+      /** Unclean leader election: an out-of-sync replica may become leader if no in-sync replica is available. An unclean election loses the events that the new leader had not yet received. Default: `false`. */
+      unclean?: boolean;
+      /** A single availability zone, in place of `zones`. */
+      zone?: string | Shorthand<Short, string[]>;
+      /** Availability zones of the broker's replicas, each written `region/zone` and assigned round-robin. By default, all replicas run in the broker's `zone`. To run the broker's controller in its own zone, list one zone per replica and then one extra zone. By default, the broker's controller fails only if a majority of the replicas' zones fail. */
+      zones?: string[] | Shorthand<Short, string>;
+    } | null;
+    replication?: Record<string, unknown>;
+    request_coalescing?: boolean;
+    rollout?: {
+      /** Automatic rollback based on the new version's error rate. If `analysis` is omitted, a canary release uses the default rollback thresholds, and other deployment strategies never roll back automatically. */
+      analysis?: {
+        /** Number of error rate checks that the new version must pass during a rollout. Range: 1 to 1000. Default: `1`. */
+        checks?: number;
+        /** Interval between checks of the new version's error rate. Range: 100ms to 3600s. Default: `"10s"`. */
+        interval?: string | Shorthand<Short, 0>;
+        /** Rollback threshold: the rollout is rolled back if the new version's error rate exceeds this percentage. The new version's error rate includes timeouts and rejected requests. Range: 0% to 100%. Default: `"5%"`. */
+        max_error_rate?: string | Shorthand<Short, 0>;
+        /** Minimum number of requests, including retries, that the new version must receive before its error rate is checked. If the new version has received too few requests, the check is postponed by one interval. Range: 1 to 1000000. Default: `1`. */
+        min_requests?: number;
+      } | null;
+      /** Number of canary replicas: the replicas that get the new version first, so that its error rate can be checked before the rollout continues. A percentage of the replicas is rounded up. Defaults to 1. Range: 1 to 1000. */
+      canary?: any;
+      /** Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes): a count, or a percentage of the replicas, rounded up. Defaults to 25%. Range: 0 to 1000. */
+      max_surge?: any;
+      /** Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in Kubernetes): a count, or a percentage of the replicas, rounded down. Defaults to 25%. Range: 0 to 1000. */
+      max_unavailable?: any;
+      /** Deployment strategy. Default: `"rolling"`. */
+      strategy?: "rolling" | "recreate" | "blue-green" | "canary";
+      /** Counts terminating replicas towards `max_surge`. With a surge of 0, a new replica then starts only after the old replica has exited, as in a Kubernetes `StatefulSet`. Default: `false`. */
+      wait_for_exit?: boolean;
+    } | null;
+    rows?: number;
+    rules?: (string | Shorthand<Short, 0>)[];
+    sharded?: boolean;
+    shards?: string[];
+    shutdown?: {
+      /** How long a terminating replica keeps accepting requests (the Kubernetes preStop delay). Requests fail unless this delay is longer than the service's `endpoint_delay`. Range: 0s to 3600s. Default: `"0s"`. */
+      delay?: string | Shorthand<Short, 0>;
+      /** Termination grace period: the total time that a replica has to shut down, including the preStop `delay`. A replica that still has requests in flight at the end of the grace period is killed. A longer preStop delay is cut short, and the replica then has 2 s to finish its requests. Range: 0s to 3600s. Default: `"30s"`. */
+      grace?: string | Shorthand<Short, 0>;
+    } | null;
+    size?: number;
+    startup?: {
+      /** Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
+      back_off?: string | Shorthand<Short, 0>;
+      /** Initial restart backoff (`CrashLoopBackOff` in Kubernetes): the delay before a failing replica's second restart; the first restart is immediate. The restart delay doubles with each further restart. Range: 0s to 3600s. Default: `"10s"`. */
+      backoff?: string | Shorthand<Short, 0>;
+      /** Boot time of a replica. A replica opens its pooled connections only after it has booted. A boot that takes longer than `delay` + `period` × `failures` ends in a crash loop. Default: `"2s"`. */
+      boot_time?: string | Shorthand<Short, 0>;
+      /** Initial delay: the time from the start of a replica to its first startup probe. Range: 0s to 3600s. It has no effect without the startup `probe`. Default: `"0s"`. */
+      delay?: string | Shorthand<Short, 0>;
+      /** Failure threshold: the number of failed startup probes after which a replica is restarted. Range: 1 to 10000. It has no effect without the startup `probe`. Default: `3`. */
+      failures?: number;
+      /** Maximum restart backoff: the longest delay before a failing replica is restarted. Range: 0s to 86400s. Default: `"300s"`. */
+      longest?: string | Shorthand<Short, 0>;
+      /** Maximum restart backoff: the longest delay before a failing replica is restarted. Range: 0s to 86400s. Default: `"300s"`. */
+      max_backoff?: string | Shorthand<Short, 0>;
+      /** Interval between startup probes. Range: 1ms to 3600s. It has no effect without the startup `probe`. Default: `"10s"`. */
+      period?: string | Shorthand<Short, 0>;
+      /** Whether the replica has a startup probe. Without a startup probe, the liveness and readiness probes run during the boot and fail, and a replica without a readiness probe receives requests while it boots. Default: `true`. */
+      probe?: boolean;
+      /** Boot time of a replica. A replica opens its pooled connections only after it has booted. A boot that takes longer than `delay` + `period` × `failures` ends in a crash loop. Default: `"2s"`. */
+      takes?: string | Shorthand<Short, 0>;
+    } | null;
+    statement?: string | Shorthand<Short, 0>;
+    steps?: ({
+      /** Debits the amount from an account of this participant. */
+      debit: string;
+    } | {
+      /** Credits the amount to an account of this participant. */
+      credit: string;
+    } | {
+      /** Runs a step that moves no money, such as a reservation, at this participant. */
+      action: string;
+    } | {
+      /** The service that performs this saga step, or a load balancer in front of that service. */
+      call: string;
+      /** The service that compensates (undoes) this saga step. If `compensate` is omitted, the step is not undone when the saga rolls back. */
+      compensate?: string | null;
+      /** The handler in the `compensate` service that undoes this saga step. By default, the compensation runs the handler that matches the client's request type. */
+      compensate_endpoint?: string | null;
+      /** The name of the service handler that performs this saga step. By default, the step runs the handler that matches the client's request type. */
+      endpoint?: string | null;
+      /** Idempotent step: the callee uses idempotency keys to ignore a duplicate step, undo only the transactions that the step committed, and reject a step that arrives after its compensation. Default: `true`. */
+      idempotent?: boolean;
+    } | {
+      /** The database that runs the transaction. `at` may also name a shard router whose shards are databases. */
+      at: string;
+      /** The compensating transaction that undoes this saga step in the same database (sagas only). If `compensate` is omitted, the step is not undone when the saga rolls back. */
+      compensate?: string | null;
+      /** Idempotent step (sagas only): the database uses idempotency keys to ignore a duplicate step, skip the compensation of a step that never committed, and reject a step that arrives after its compensation. Default: `true`. */
+      idempotent?: boolean;
+      /** The name of the database transaction that performs the step. */
+      transaction: string;
+    })[];
+    storage?: "disk" | "memory";
+    store?: string | null;
+    strain?: {
+      /** Linear slowdown: the fraction by which each additional concurrent request increases a replica's processing time. Range: 0 to 100. Default: `0.02`. */
+      linear?: number;
+      /** Quadratic slowdown (coherence cost): with n other concurrent requests, a request's processing time grows by the fraction `quadratic` × n². Range: 0 to 100. Default: `0.0`. */
+      quadratic?: number;
+    } | null;
+    threads?: number | null;
+    timeout?: string | Shorthand<Short, 0>;
+    to?: Record<string, number> | Shorthand<Short, string>;
+    topics?: Record<string, {
+      /** Delivery guarantee: whether an event is acknowledged before or after it is processed. Default: `"after"`. */
+      acknowledge?: Spellings<Short, "before"> | Spellings<Short, "after"> | Spellings<Short, "at-most-once"> | Spellings<Short, "at-least-once">;
+      /** Consumer group: each partition is assigned to one instance of the subscriber. To join the consumer group, the subscribing service must name this broker in its `registers` setting. Without a consumer group, the broker may deliver any event to any instance of the subscriber. */
+      consumer_group?: {
+        /** Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is removed from its consumer group. When a consumer is removed from its group, the broker redelivers that consumer's unacknowledged events. A consumer that exceeded the maximum poll interval rejoins its group when it finishes processing. Unlimited if omitted. Range: 1ms to 86400s. */
+        max_poll_interval?: string | Shorthand<Short, 0> | null;
+        /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
+        rebalance?: Spellings<Short, "all"> | Spellings<Short, "moved"> | Spellings<Short, "eager"> | Spellings<Short, "cooperative">;
+        /** Whether consumers fetch events by long polling or short polling. Default: `"at once"`. */
+        sends?: Spellings<Short, "at once"> | Spellings<Short, "when asked"> | Spellings<Short, "push"> | Spellings<Short, "at-once"> | Spellings<Short, "pull"> | Spellings<Short, "when-asked">;
+        /** Session timeout: how long the broker waits for a consumer's heartbeat before it reassigns that consumer's partitions. Range: 1ms to 86400s. Default: `"10s"`. */
+        session?: string | Shorthand<Short, 0>;
+        /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
+        static_membership?: boolean;
+      } | null;
+      /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. It has no effect with at-most-once delivery. */
+      deliveries?: number | null;
+      /** Whether the topic is a partitioned log, which keeps each key's events in order, or an unordered queue. Default: `"log"`. */
+      delivery?: "log" | "queue";
+      /** Consumer group: each partition is assigned to one instance of the subscriber. To join the consumer group, the subscribing service must name this broker in its `registers` setting. Without a consumer group, the broker may deliver any event to any instance of the subscriber. */
+      group?: {
+        /** Maximum poll interval (`max.poll.interval.ms`): the longest time that a consumer may spend on one event before it is removed from its consumer group. When a consumer is removed from its group, the broker redelivers that consumer's unacknowledged events. A consumer that exceeded the maximum poll interval rejoins its group when it finishes processing. Unlimited if omitted. Range: 1ms to 86400s. */
+        max_poll_interval?: string | Shorthand<Short, 0> | null;
+        /** Rebalance protocol: which partitions pause during a rebalance. Default: `"all"`. */
+        rebalance?: Spellings<Short, "all"> | Spellings<Short, "moved"> | Spellings<Short, "eager"> | Spellings<Short, "cooperative">;
+        /** Whether consumers fetch events by long polling or short polling. Default: `"at once"`. */
+        sends?: Spellings<Short, "at once"> | Spellings<Short, "when asked"> | Spellings<Short, "push"> | Spellings<Short, "at-once"> | Spellings<Short, "pull"> | Spellings<Short, "when-asked">;
+        /** Session timeout: how long the broker waits for a consumer's heartbeat before it reassigns that consumer's partitions. Range: 1ms to 86400s. Default: `"10s"`. */
+        session?: string | Shorthand<Short, 0>;
+        /** Static membership (`group.instance.id`): a consumer that restarts within the session timeout keeps its partitions. Without static membership, a consumer restart causes a rebalance that waits for the consumer's old session to expire. Default: `false`. */
+        static_membership?: boolean;
+      } | null;
+      /** Maximum number of delivery attempts before an event moves to the dead-letter queue. Unlimited if omitted. Range: 1 to 10000. It has no effect with at-most-once delivery. */
+      max_deliveries?: number | null;
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber, and is unlimited by default. Range: 1 to 10000. Default: `8`. */
+      parallel?: number | null;
+      /** Number of partitions, if the topic is a partitioned log. For a queue topic, `partitions` is the maximum number of unacknowledged messages per subscriber, and is unlimited by default. Range: 1 to 10000. Default: `8`. */
+      partitions?: number | null;
+      /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. It has no effect with at-most-once delivery. It has no effect beside `visibility_timeout`, which replaces it. Default: `"1s"`. */
+      pause?: string | Shorthand<Short, 0>;
+      /** Prefetch count: the jobs of a queue that one instance of a subscriber may hold. By default, it holds one for each thread. Range: 1 to 1000000. It has no effect without `delivery: queue`. */
+      prefetch?: number | null;
+      /** Time that the broker waits before it redelivers an unacknowledged event. Range: 100us to 3600s. It has no effect with at-most-once delivery. It has no effect beside `visibility_timeout`, which replaces it. Default: `"1s"`. */
+      redelivery_delay?: string | Shorthand<Short, 0>;
+      /** Retention period: the age at which the broker deletes an event, even if it was never consumed. Unlimited if omitted. Range: 1ms to 31536000s. */
+      retention?: string | Shorthand<Short, 0> | null;
+      /** The services that subscribe to the topic. Each subscriber receives every event, independently of the other subscribers. */
+      to: string[];
+      /** Visibility timeout: the time after its delivery at which an unacknowledged job returns to its queue, even if a consumer still works on it. Without it, a job returns only when its delivery has failed, after the redelivery delay. Range: 1ms to 43200s. It has no effect without `delivery: queue`. It has no effect with at-most-once delivery. */
+      visibility_timeout?: string | Shorthand<Short, 0> | null;
+    }>;
+    transactions?: Record<string, ({
+      /** Reads these columns. Other columns are read on first use. */
+      read: string[];
+    } | {
+      /** Rolls back the transaction unless this condition is true. */
+      require: string | Shorthand<Short, 0>;
+    } | {
+      /** Sets each column to the value of its expression. */
+      write: Record<string, string | Shorthand<Short, 0>>;
+    } | {
+      /** Time that the application spends between statements while the transaction stays open. */
+      work: string | Shorthand<Short, 0>;
+    })[]>;
+    ttl?: string | Shorthand<Short, 0> | null;
+    values?: Record<string, number>;
+    wait_for_running_steps?: boolean;
+    warm?: boolean;
+    warm_up?: {
+      /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
+      duration?: string | Shorthand<Short, 0>;
+      /** Slowdown factor: how many times longer a replica takes to process a request at the start of its warm-up. Range: 1 to 1000. Default: `3.0`. */
+      factor?: number;
+      /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
+      lasts?: string | Shorthand<Short, 0>;
+    } | null;
+    warmup?: {
+      /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
+      duration?: string | Shorthand<Short, 0>;
+      /** Slowdown factor: how many times longer a replica takes to process a request at the start of its warm-up. Range: 1 to 1000. Default: `3.0`. */
+      factor?: number;
+      /** Duration of the warm-up, during which a newly started replica is slower than normal. Range: 1ms to 3600s. Default: `"10s"`. */
+      lasts?: string | Shorthand<Short, 0>;
+    } | null;
+    work?: string | Shorthand<Short, 0>;
+    workers?: number | null;
+    write?: string | Shorthand<Short, 0> | Spellings<Short, "through"> | Spellings<Short, "behind"> | Spellings<Short, "around"> | Spellings<Short, "write-through"> | Spellings<Short, "write-behind"> | Spellings<Short, "write-around"> | string | Shorthand<Short, 0>;
+    write_policy?: Spellings<Short, "through"> | Spellings<Short, "behind"> | Spellings<Short, "around"> | Spellings<Short, "write-through"> | Spellings<Short, "write-behind"> | Spellings<Short, "write-around">;
+    zone?: string | Shorthand<Short, string[]> | string;
+    zones?: string[] | Shorthand<Short, string>;
   }>;
   /** SLOs (service level objectives) that the run must meet. */
   objectives?: ({
