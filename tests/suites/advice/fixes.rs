@@ -84,7 +84,9 @@ fn nothing_is_applied_without_evidence() {
 #[test]
 fn regressions_within_the_tolerance_do_not_add_up() {
     // Each of the two timeouts costs 4 % of p99 latency, and the tolerance is 5 %.
-    let document = design_with(&json!({ "calls": {} }));
+    // A clock fault makes each change run, although no timeout fires.
+    let clock = json!({ "fault": "clock", "at": "0s", "target": "search", "rate": 1.001 });
+    let document = design_with(&json!({ "calls": {}, "faults": [clock] }));
     let run_jobs = |jobs: &[Job]| {
         let run_with_penalty = |job: &Job| {
             let routes = job.plan().settings[0].routes.iter();
