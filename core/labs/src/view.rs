@@ -36,6 +36,8 @@ pub struct View {
     pub baseline: Option<String>,
     /// The names of the two sides.
     pub names: [Option<String>; 2],
+    /// True if both sides are an experiment on a design, so that neither can be kept.
+    pub is_experiment: bool,
     /// The statement of the fix that the comparison shows.
     pub fix: Option<String>,
     /// The id of the figure.
@@ -232,6 +234,7 @@ impl View {
             earlier: text(CHANGED_FROM),
             baseline: text("baseline"),
             names: [text("name-a"), text("name-b")],
+            is_experiment: value("experiment") == Some("1"),
             figure: text("figure").filter(|_| weak_points.is_none()),
             weak_points,
             cell: text("cell"),
@@ -305,6 +308,7 @@ impl View {
             ("name-a", self.names[0].clone()),
             ("name-b", self.names[1].clone()),
             ("baseline", self.baseline.clone()),
+            ("experiment", self.is_experiment.then(|| "1".to_owned())),
             (CHANGED_FROM, self.earlier.clone()),
             ("fix", self.fix.clone()),
             ("check", self.subject.check().map(str::to_owned)),
@@ -383,7 +387,7 @@ mod tests {
             "chart=latency&figure=diagram&tiles=p99,availability&tile=p99&controls=&step=2",
             "controls=rate,nodes.db.concurrency&in-step=1&answer=0&name-a=Old&name-b=New&baseline=seed%3D2",
             "figure=weak-points-table&cell=db:hang&changes=nodes.app.replicas%3D3,seed%3D2",
-            "baseline=&fix=Retry+once.&check=availability",
+            "baseline=&experiment=1&fix=Retry+once.&check=availability",
             "changed-from=&example=5-t7&acted=5.85s,5.82s,37&follow=5.82s,37",
         ] {
             let link = Link::follow(&format!("?lab=start&{query}")).unwrap();

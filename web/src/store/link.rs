@@ -138,6 +138,7 @@ fn view_for(state: &State, is_embed: bool) -> View {
         proof: proof.map(|check| check.id().to_owned()),
         select: linked_selection(state),
         is_embed,
+        is_experiment: state.race.is_experiment() && !is_embed,
         title: state.title().filter(|title| *title != state.heading()).map(str::to_owned),
         ..view_of_runs(state)
     };
@@ -261,7 +262,9 @@ fn listed_controls(state: &State, is_embed: bool) -> Option<Vec<String>> {
     let row = state.sliders();
     let names: Vec<_> = row.shown().into_iter().map(|control| control.name).collect();
     let step_controls = state.settings.step_controls(2, &state.view);
-    let changed = changed_controls(state.design());
+    // A whole scenario includes its changes, so its recipient finds no changed control.
+    let is_lab = state.address.link_prefix().is_lab();
+    let changed = if is_lab { changed_controls(state.design()) } else { Vec::new() };
     let mut defaults = row.default_row(step_controls.iter().collect(), &changed, is_embed);
     defaults.retain(|control| !state.race.is_of_step() || state.race.shares(&control.name));
     // A block may have to spell out its lab, which then has other defaults. Only the home page has its own.

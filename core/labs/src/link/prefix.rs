@@ -47,6 +47,11 @@ pub fn take_baseline(stem: &mut LinkPrefix) -> Option<String> {
 }
 
 impl LinkPrefix {
+    /// True if it names a lab and its changes; false if it holds a whole scenario.
+    pub fn is_lab(&self) -> bool {
+        self.fragment.is_empty()
+    }
+
     /// Formats the link as `?...` or `?...#s1=...`, with a seed, a playback position in seconds and extra view settings.
     pub fn address(&self, seed: u32, at: Option<f64>, view: &[(String, String)]) -> String {
         let pair = |name: &str, value: String| (name.to_owned(), value);
@@ -54,7 +59,7 @@ impl LinkPrefix {
         pairs.extend((seed != DEFAULT_SEED).then(|| pair("seed", seed.to_string())));
         pairs.extend(at.map(|at| pair("t", Span::from_secs(at).to_string())));
         let engine = self.revision.map_or_else(|| ENGINE.to_owned(), |engine| engine.to_string());
-        let is_lab = self.fragment.is_empty();
+        let is_lab = self.is_lab();
         // The order lets a reader notice a cut; see `completeness`.
         pairs.insert(if is_lab { pairs.len() } else { 0 }, pair("e", engine));
         // A whole scenario already has the settings of its page.

@@ -26,13 +26,14 @@ pub const LONGEST_NAME: usize = 40;
 pub const LONGEST_STATEMENT: usize = 400;
 
 /// The view settings that were added after the first release. A scenario's controls may have the same names.
-pub const UNRESERVED_VIEW_NAMES: [&str; 26] = [
+pub const UNRESERVED_VIEW_NAMES: [&str; 27] = [
     "stretch",
     "proof",
     "chart",
     "baseline",
     "name-a",
     "name-b",
+    "experiment",
     "tiles",
     "step",
     "figure",
@@ -128,7 +129,7 @@ impl Link {
             (!is_listed).then(|| format!("one of {}", words.join(", ")))
         };
         match name {
-            "embed" | "autoplay" | ANSWER => one_of(&["0", "1"]),
+            "embed" | "autoplay" | "experiment" | ANSWER => one_of(&["0", "1"]),
             "view" => one_of(&["both", "diagram", "charts"]),
             "theme" => one_of(&["auto", "light", "dark"]),
             "explore" => one_of(&["settings", "metrics", "events", "analyse", "none"]),

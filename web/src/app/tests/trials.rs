@@ -163,6 +163,15 @@ fn an_experiment_ends_with_the_authors_design() {
 }
 
 #[test]
+fn a_reloaded_experiment_still_has_no_side_to_keep() {
+    let saved = saved_shop();
+    let running = settle(Rc::clone(&saved).after(experiment(&saved)));
+    let resumed = settle(reloaded(&running));
+    assert!(resumed.race.is_experiment());
+    assert_eq!(stored(&resumed.after(Action::Race(RaceCommand::Keep(SideId(1))))), stored(&saved));
+}
+
+#[test]
 fn no_test_slider_outlasts_its_comparison() {
     let saved = saved_shop().after(set_control("nodes.api.replicas", "3", false));
     let slide = || set_control("global.load", "2", false);

@@ -92,8 +92,9 @@ impl RaceSetup {
         let runs = [&link.first, second].map(|(design, seed)| (design.clone().into(), *seed));
         let names = view.names.each_ref().map(|name| name.as_deref().unwrap_or_default());
         let setup = Self::of_pair(&runs, names, SideId(1));
+        let home = if view.is_experiment { Some(Home::OffStage) } else { setup.home };
         Self {
-            home: setup.home.filter(|_| !view.is_embed),
+            home: home.filter(|_| !view.is_embed),
             fix: view.fix.map(|text| (text, runs)),
             ..setup
         }
