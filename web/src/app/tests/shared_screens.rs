@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use super::every_action::random_action;
 use super::statements::{drag, own_design};
-use super::worker::open_screen;
+use super::worker::{open_screen, with_further_seeds};
 use super::*;
 use crate::share::export::pictured_view;
 use crate::share::link_consent::{include_link, includes_link};
@@ -199,7 +199,7 @@ fn open_file(sender: &State, lab: &Document) -> Rc<State> {
 
 /// Describes each shared form that differs from the sender's screen.
 pub(super) fn differences(sender: &Rc<State>, lab: &Document) -> Vec<String> {
-    let sender = with_encoded_link(sender);
+    let sender = with_encoded_link(&with_further_seeds(sender));
     let (address, page) = (sender.linked_view().address(), Running::of(&sender));
     let text = crate::workers::block_text(&sender.link_request(), &sender.embedded_view());
     let block = Block::parse(&text).and_then(|block| block.resolve(&lab.text(), &[]));
@@ -224,7 +224,8 @@ pub(super) fn differences(sender: &Rc<State>, lab: &Document) -> Vec<String> {
         ("block", &open_block(&block, lab)),
         ("file", &open_file(&sender, lab)),
     ] {
-        check(Running::of(state) == page, form, &Running::of(state));
+        let running = Running::of(&with_further_seeds(state));
+        check(running == page, form, &running);
         let is_still = !sender.playback.is_playing() && !sender.shows_weak_points();
         check(!is_still || !state.playback.is_playing(), form, &"plays");
     }
@@ -282,6 +283,11 @@ fn check_sequences(seeds: impl IntoIterator<Item = u64>) {
 #[test]
 fn every_shared_form_shows_the_screen_of_the_page() {
     check_sequences(0..60);
+}
+
+#[test]
+fn they_show_a_failure_on_further_seeds_and_the_load_slider_of_a_fix() {
+    check_sequences([166, 423]);
 }
 
 #[test]

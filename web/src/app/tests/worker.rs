@@ -3,7 +3,9 @@
 use std::cell::RefCell;
 
 use netsplit_analysis::diagnosis::measure_causes;
+use netsplit_analysis::experiment::other_seeds::{SeedCheck, SeedFindings};
 use netsplit_base::time::Instant;
+use netsplit_engine::simulation::Progress;
 use netsplit_replay::replay::{Replay, narration};
 use netsplit_scenario::runner;
 use netsplit_scenario::runner::Run;
@@ -66,6 +68,28 @@ pub(super) fn settle(mut state: Rc<State>) -> Rc<State> {
         };
     }
     panic!("the page keeps asking: {}", address_bar_link(&state));
+}
+
+/// Delivers the findings of further seeds, which follow each run. They are slow, so [`settle`] leaves them out.
+pub(super) fn with_further_seeds(state: &Rc<State>) -> Rc<State> {
+    let findings = further_seeds(state.design(), state.seed());
+    let response = Response::Settled(state.runs.shown_id(), findings);
+    let mut actions = vec![Action::Received(Box::new(response))];
+    for side in state.race.variants() {
+        let Some(mut run) = side.run().cloned() else { continue };
+        further_seeds(&run.design, run.seed).amend(run.change().summary.change());
+        let result = VariantResult { job: (run.design.clone(), run.seed), run: Ok(run) };
+        actions.push(Action::Raced(RaceReport::Finished(side.id, Shared::new(result))));
+    }
+    settle(Rc::clone(state).after_all(actions))
+}
+
+fn further_seeds(design: &Design, seed: u32) -> SeedFindings {
+    let run = run_of(design, seed);
+    SeedCheck::new(&run.plan, &run.summary, seed).map_or_default(|mut check| {
+        while check.advance(u32::MAX) == Progress::Running {}
+        check.findings()
+    })
 }
 
 /// Runs the jobs of the weak points that are on screen.
