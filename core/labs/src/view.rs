@@ -36,8 +36,8 @@ pub struct View {
     pub baseline: Option<String>,
     /// The names of the two sides.
     pub names: [Option<String>; 2],
-    /// True if both sides are an experiment on a design, so that neither can be kept.
-    pub is_experiment: bool,
+    /// What they are.
+    pub sides: Sides,
     /// The statement of the fix that the comparison shows.
     pub fix: Option<String>,
     /// The id of the figure.
@@ -96,6 +96,16 @@ pub struct View {
     pub theme: Option<String>,
     /// Whether playback starts by itself.
     pub autoplay: Option<bool>,
+}
+
+/// What the sides of a comparison are.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Sides {
+    /// Two designs, of which the reader may keep one.
+    #[default]
+    Designs,
+    /// Tests of a design. Neither can be kept.
+    Experiment,
 }
 
 /// The lesson step of a [`View`].
@@ -234,7 +244,11 @@ impl View {
             earlier: text(CHANGED_FROM),
             baseline: text("baseline"),
             names: [text("name-a"), text("name-b")],
-            is_experiment: value("experiment") == Some("1"),
+            sides: if value("experiment") == Some("1") {
+                Sides::Experiment
+            } else {
+                Sides::Designs
+            },
             figure: text("figure").filter(|_| weak_points.is_none()),
             weak_points,
             cell: text("cell"),
@@ -308,7 +322,7 @@ impl View {
             ("name-a", self.names[0].clone()),
             ("name-b", self.names[1].clone()),
             ("baseline", self.baseline.clone()),
-            ("experiment", self.is_experiment.then(|| "1".to_owned())),
+            ("experiment", (self.sides == Sides::Experiment).then(|| "1".to_owned())),
             (CHANGED_FROM, self.earlier.clone()),
             ("fix", self.fix.clone()),
             ("check", self.subject.check().map(str::to_owned)),

@@ -1,6 +1,6 @@
 //! Prepares the page's [`View`] for sharing: adds the runs, the step and the panel, and leaves out what the recipient gets by default.
 
-use netsplit_labs::view::{View, ViewStep};
+use netsplit_labs::view::{Sides, View, ViewStep};
 use netsplit_replay::figures::weak_points::WeakPointFigure;
 use netsplit_scenario::scenario::part_slider::{PartSetting, PartSlider};
 use netsplit_scenario::scenario::{DIAGRAM, Tab};
@@ -138,7 +138,11 @@ fn view_for(state: &State, is_embed: bool) -> View {
         proof: proof.map(|check| check.id().to_owned()),
         select: linked_selection(state),
         is_embed,
-        is_experiment: state.race.is_experiment() && !is_embed,
+        sides: if state.race.is_experiment() && !is_embed {
+            Sides::Experiment
+        } else {
+            Sides::Designs
+        },
         title: state.title().filter(|title| *title != state.heading()).map(str::to_owned),
         ..view_of_runs(state)
     };

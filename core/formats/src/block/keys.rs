@@ -15,7 +15,7 @@ use super::Source;
 const MAX_ITEMS: usize = 100;
 
 /// The link parameters that `screen` takes. Authors rarely write them, so they share one line.
-pub(super) const SCREEN_PARAMETERS: [&str; 17] = [
+pub(super) const SCREEN_PARAMETERS: [&str; 18] = [
     "intro",
     "in-step",
     "answer",
@@ -29,6 +29,7 @@ pub(super) const SCREEN_PARAMETERS: [&str; 17] = [
     "acted",
     "check",
     "fix",
+    "experiment",
     "tab",
     "stretch",
     "proof",

@@ -1,7 +1,7 @@
 //! The definition of a race's sides. It belongs to the undo history, like the design that the sides derive from.
 
 use netsplit_labs::link::LONGEST_NAME;
-use netsplit_labs::view::View;
+use netsplit_labs::view::{Sides, View};
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_session::race::lineup::{Fork, SideDefinition};
 use netsplit_session::race::split::Choice;
@@ -92,7 +92,7 @@ impl RaceSetup {
         let runs = [&link.first, second].map(|(design, seed)| (design.clone().into(), *seed));
         let names = view.names.each_ref().map(|name| name.as_deref().unwrap_or_default());
         let setup = Self::of_pair(&runs, names, SideId(1));
-        let home = if view.is_experiment { Some(Home::OffStage) } else { setup.home };
+        let home = if view.sides == Sides::Experiment { Some(Home::OffStage) } else { setup.home };
         Self {
             home: home.filter(|_| !view.is_embed),
             fix: view.fix.map(|text| (text, runs)),
