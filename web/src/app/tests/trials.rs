@@ -133,10 +133,10 @@ fn the_stored_text_changes_only_by_edits(sample: Sample) {
             assert!(may_hold_test || !design.to_string().contains(".07"), "{design}: {trail:#?}");
         }
     }
-    // The rest belongs to labs, which `shared_screens` covers.
-    untried.retain(|name| {
-        name.is_some_and(|it| !["Introduce", "Reset", "Choose"].iter().any(|lab| it.contains(lab)))
-    });
+    // `shared_screens` covers the actions of labs. The log is seldom open, so its action has a test of its own.
+    let elsewhere = ["Introduce", "Reset", "Choose", "Evidence"];
+    untried
+        .retain(|name| name.is_some_and(|it| !elsewhere.iter().any(|action| it.contains(action))));
     assert!(!sample.is_whole_campaign() || untried.is_empty(), "{untried:?}");
 }
 
@@ -149,6 +149,14 @@ fn keeps_its_settings(activity: Option<&Activity>) -> bool {
 }
 
 property_test!(the_stored_text_changes_only_by_edits);
+
+#[test]
+fn the_log_of_the_whole_run_changes_no_stored_text() {
+    let log = settle(saved_shop())
+        .after_all(vec![Action::Explore(Some(Section::Events)), Action::Tab(Tab::Log)]);
+    let whole = settle(log.after(Action::Evidence(EvidenceAction::FullRun)));
+    assert_eq!((whole.panel.tab(), stored(&whole)), (Tab::Log, stored(&saved_shop())));
+}
 
 #[test]
 fn an_experiment_ends_with_the_authors_design() {
