@@ -1,7 +1,7 @@
 //! A run that is reused for a changed design equals the run of that design, and each analysis stays within its budget of reruns.
 
 use netsplit_analysis::diagnosis::answer::Diagnosis;
-use netsplit_analysis::executor::Serial;
+use netsplit_analysis::executor::{Serial, block_on};
 use netsplit_analysis::experiment::activity::Activity;
 use netsplit_analysis::guidance::{self, Simulator, advisor};
 use netsplit_analysis::weak_points::{self, DEFAULT_CHANGES, Survey};
@@ -168,19 +168,19 @@ fn run_keeps_its_budget_of_reruns() {
     let design = scenario(SHOP).unwrap();
     let run = labs::run(&design, 1);
     let mut diagnosis = Diagnosis::of(&run, 1);
-    diagnosis.review_and_experiment(&design, (&run, 1), &Serial, &|| false);
+    block_on(diagnosis.review_and_experiment(&design, (&run, 1), &Serial, &|| false));
     assert!(diagnosis.answers[0].remedy.fix().is_some());
     assert_within(
         "run",
         diagnosis.recordings.effort(),
-        Effort { simulations: 16, events: 160_000 },
+        Effort { simulations: 17, events: 172_000 },
     );
 }
 
 #[test]
 fn lint_keeps_its_budget_of_reruns() {
     let simulator = Simulator::new(3, 4e7, &Serial);
-    assert!(guidance::ranked(&scenario(SHOP).unwrap(), &simulator).unwrap().len() > 2);
+    assert!(block_on(guidance::ranked(&scenario(SHOP).unwrap(), &simulator)).unwrap().len() > 2);
     assert_within(
         "lint",
         simulator.recordings().effort(),
@@ -195,7 +195,10 @@ fn report_keeps_its_budget_of_reruns() {
     let cells: Vec<_> = survey.incidents().iter().map(|incident| survey.cell(incident)).collect();
     let load = survey.load();
     let of_table = survey.effort();
-    assert_ne!(weak_points::changes(&survey, &cells, &load, DEFAULT_CHANGES, &Serial), []);
+    assert_ne!(
+        block_on(weak_points::changes(&survey, &cells, &load, DEFAULT_CHANGES, &Serial, &|_| {})),
+        []
+    );
     assert_within("report --fixes 0", of_table, Effort { simulations: 20, events: 550_000 });
     assert_within("report", survey.effort(), Effort { simulations: 280, events: 3_450_000 });
 }

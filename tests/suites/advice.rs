@@ -6,19 +6,15 @@ mod planted;
 mod steps;
 mod weak_points;
 
-use netsplit_analysis::guidance::{Job, Simulator};
-use netsplit_base::summary::Summary;
+use netsplit_analysis::executor::Serial;
+use netsplit_analysis::guidance::Simulator;
 use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 const SEEDS: u32 = 4;
 
-fn run(jobs: &[Job]) -> Vec<Summary> {
-    jobs.iter().map(Job::run).collect()
-}
-
 fn simulator() -> Simulator<'static> {
-    Simulator::new(SEEDS, 4e7, &run)
+    Simulator::new(SEEDS, 4e7, &Serial)
 }
 
 fn cases() -> Value {

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET};
-use netsplit_analysis::guidance::Job;
+use netsplit_analysis::executor::{Job, block_on};
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_scenario::editing::change;
 use netsplit_scenario::runner::{self, Run};
@@ -33,11 +33,13 @@ pub(crate) fn failing_design(seed: u64) -> Option<Document> {
 /// The answers for a run, and the events of the reruns for their triggers and fixes.
 fn diagnose(document: &Document, run: &Run) -> (Vec<Answer>, u64) {
     let events = Cell::new(0);
-    let run_jobs = |jobs: &[Job]| {
-        jobs.iter().map(Job::run).inspect(|run| events.set(events.get() + run.events)).collect()
+    let run_jobs = |job: &dyn Job| {
+        let mut outcome = job.run();
+        events.set(events.get() + outcome.summary_mut().map_or(0, |run| run.events));
+        outcome
     };
     let mut diagnosis = Diagnosis::of(run, 1);
-    diagnosis.experiment(document, (run, 1), &run_jobs, &|| false);
+    block_on(diagnosis.experiment(document, (run, 1), &run_jobs, &|| false));
     (diagnosis.answers, events.get())
 }
 
@@ -125,15 +127,12 @@ property_test!(every_fix_passes_when_applied_and_breaks_nothing);
 #[test]
 fn a_healthy_run_and_a_cancelled_search_cost_no_rerun() {
     let mut document = netsplit_labs::presets::first().document();
-    let no_jobs = |jobs: &[Job]| {
-        assert!(jobs.is_empty());
-        Vec::new()
-    };
+    let no_jobs = |_: &dyn Job| unreachable!("no rerun is needed");
     for (slo, is_cancelled) in [("p99 <= 100s", false), ("p99 <= 1ms", true)] {
         document.set("objectives", json!([{ "want": slo }])).expect("the path exists");
         let run = labs::run(&document, 1);
         let mut diagnosis = Diagnosis::of(&run, 1);
-        diagnosis.experiment(&document, (&run, 1), &no_jobs, &|| is_cancelled);
+        block_on(diagnosis.experiment(&document, (&run, 1), &no_jobs, &|| is_cancelled));
         assert_eq!(diagnosis.answers.iter().any(|answer| answer.stopped_early), is_cancelled);
     }
 }

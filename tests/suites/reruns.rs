@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_analysis::diagnosis::answer::Diagnosis;
-use netsplit_analysis::executor::{Executor, Serial};
+use netsplit_analysis::executor::{Executor, Serial, block_on};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::Level;
 use netsplit_scenario::evaluation::recordings::Recordings;
@@ -83,7 +83,7 @@ fn an_answer_does_not_depend_on_the_number_of_threads(sample: Sample) {
         let run = labs::run(&document, 1);
         let answers = |executor: &dyn Executor| {
             let mut diagnosis = Diagnosis::of(&run, 1);
-            diagnosis.experiment(&document, (&run, 1), executor, &|| false);
+            block_on(diagnosis.experiment(&document, (&run, 1), executor, &|| false));
             json!(diagnosis.answers)
         };
         assert_eq!(answers(&Backwards), answers(&Serial), "{}", document.text());

@@ -2,6 +2,7 @@
 
 use std::sync::OnceLock;
 
+use netsplit_analysis::executor::block_on;
 use netsplit_analysis::guidance::advisor::{self, Advice};
 use netsplit_analysis::guidance::{Assessment, Failure, FixReport, Rating, Simulator};
 use netsplit_analysis::{experiment, guidance};
@@ -49,7 +50,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
         None => "The simulation was skipped because this scenario is slow to simulate (use --seeds N to run it)",
     });
     if lint.fix {
-        let fix_result = guidance::fix(&document, &simulator)?;
+        let fix_result = block_on(guidance::fix(&document, &simulator))?;
         progress.clear();
         print_fixed(lint, original.as_ref(), &fix_result.document, skip_reason)?;
         fix_notes(&fix_result)
@@ -57,7 +58,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
             .for_each(|note| output::print_note(&note));
         return Ok(is_clean);
     }
-    let failures = guidance::diagnose(&document, &simulator)?;
+    let failures = block_on(guidance::diagnose(&document, &simulator))?;
     let print = |text: &str| progress.suspend(|| output::print(&output::sanitize(text)));
     let run_notices = jobs.baseline_caveats.get().cloned().unwrap_or_default();
     if lint.json {
@@ -121,7 +122,8 @@ fn measure_advice(
     for (representative, similar) in groups {
         progress
             .print_above_bar(&format!("Found: {} [{}]", representative.path, representative.rule));
-        measured_groups.push((guidance::assess(document, &representative, simulator), similar));
+        measured_groups
+            .push((block_on(guidance::assess(document, &representative, simulator)), similar));
     }
     measured_groups.sort_by(|(left, _), (right, _)| left.order(right));
     Ok(measured_groups)

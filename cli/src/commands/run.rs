@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis, MAX_EVENTS_TO_TRACE};
+use netsplit_analysis::executor::block_on;
 use netsplit_analysis::experiment::other_seeds::SeedCheck;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Summary};
@@ -95,7 +96,12 @@ fn answers_on_other_seed(
     diagnosis.answers.retain(|it| failed.iter().any(|(_, want)| it.slo.as_ref() == Some(want)));
     diagnosis.recordings = recordings;
     let progress = Progress::counter("diagnosing", "reruns");
-    diagnosis.experiment(&link.document, (&run, seed), &AllCores(&progress), is_timed_out);
+    block_on(diagnosis.experiment(
+        &link.document,
+        (&run, seed),
+        &AllCores(&progress),
+        is_timed_out,
+    ));
     Ok(diagnosis.answers)
 }
 
@@ -149,11 +155,12 @@ pub(super) fn diagnose(
     let max_events = if depth == Depth::Report { MAX_EVENTS_TO_TRACE } else { f64::INFINITY };
     let mut diagnosis = Diagnosis::tracing_at_most(run, link.seed, max_events, is_timed_out);
     diagnosis.recordings = recordings.clone();
-    let complete = match depth {
-        Depth::Report => Diagnosis::review_and_experiment,
-        Depth::Causes => Diagnosis::experiment,
-    };
-    complete(&mut diagnosis, &link.document, (run, link.seed), &AllCores(&progress), is_timed_out);
+    let (design, run, cores) = (&link.document, (run, link.seed), AllCores(&progress));
+    if depth == Depth::Report {
+        block_on(diagnosis.review_and_experiment(design, run, &cores, is_timed_out));
+    } else {
+        block_on(diagnosis.experiment(design, run, &cores, is_timed_out));
+    }
     diagnosis
 }
 

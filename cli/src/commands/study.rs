@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use netsplit_analysis::executor::{Executor, map};
+use netsplit_analysis::executor::{Batch, Executor, Job, map};
 use netsplit_analysis::experiment::seeds::{Design, Domain, Estimate, RunResults};
-use netsplit_analysis::guidance::Job;
 use netsplit_base::caveat::{Caveat, CaveatCode};
-use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
 use netsplit_labs::link::DEFAULT_SEED;
@@ -140,16 +139,17 @@ impl Executor for LintJobs<'_> {
         self.cores.for_each(count, task);
     }
 
-    fn run_jobs(&self, jobs: &[Job]) -> Vec<Summary> {
-        map(self, jobs.len(), &|index| {
-            let job = &jobs[index];
-            if index > 0 || self.baseline_caveats.get().is_some() {
-                return job.run();
-            }
-            let summary = job.run_diagnosed();
-            self.baseline_caveats.get_or_init(|| run_only_caveats(job.plan(), &summary.caveats));
-            summary
-        })
+    fn execute<'a>(&'a self, jobs: &'a [&'a dyn Job]) -> Batch<'a> {
+        Box::pin(std::future::ready(map(self, jobs.len(), &|index| {
+            let is_baseline = index == 0 && self.baseline_caveats.get().is_none();
+            let Some(job) = jobs[index].as_run().filter(|_| is_baseline) else {
+                return jobs[index].run();
+            };
+            let mut outcome = job.run_diagnosed();
+            let caveats = outcome.summary_mut().map_or(&[][..], |summary| &summary.caveats);
+            self.baseline_caveats.get_or_init(|| run_only_caveats(job.plan(), caveats));
+            outcome
+        })))
     }
 }
 

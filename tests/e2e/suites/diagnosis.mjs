@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
-import { PREFIX, firefoxCannot } from "../harness.mjs";
+import { PREFIX } from "../harness.mjs";
 import { BUTTON, button, dialog, settled, shows, violations } from "../page.mjs";
 import { text, write } from "../workspace.mjs";
 
@@ -85,21 +85,16 @@ const repairs = (query) => async (world) => {
 };
 
 /** The statement of the fix, and the number of workers that searched for it. */
-async function searchWith(world, { cores, canSuspend }) {
+async function searchWith(world, cores) {
   const page = await world.fresh();
   await page.addInitScript((value) => Object.defineProperty(navigator, "hardwareConcurrency", { value }), cores);
   await page.addInitScript(() => {
     const post = Worker.prototype.postMessage;
     Worker.prototype.postMessage = function (message, ...rest) {
-      if (message.start === "startSearch") globalThis.searchWorkers = (globalThis.searchWorkers ?? 0) + 1;
+      if (message.start === "startSampler") globalThis.searchWorkers = (globalThis.searchWorkers ?? 0) + 1;
       post.call(this, message, ...rest);
     };
   });
-  if (!canSuspend) {
-    const hide = "delete WebAssembly.Suspending; delete WebAssembly.promising;";
-    await page.addInitScript(hide);
-    await page.context().route("**/mailbox.js", async (route) => route.fulfill({ contentType: "text/javascript", body: hide + (await (await route.fetch()).text()) }));
-  }
   await page.goto(world.address(`?seed=5${fragment(OUTAGE)}`));
   await diagnosed(page);
   await button(page, "Find a fix").click();
@@ -112,11 +107,10 @@ export const tests = {
   "a linked design opens with the API's answer, and its fix can be applied and undone": repairs(""),
   "an embed does the same": repairs("&embed=1"),
 
-  "the search takes a worker for each spare core if they can wait for each other, and finds the same fix": async (world) => {
-    firefoxCannot("route the requests of workers");
-    const alone = await searchWith(world, { cores: 4, canSuspend: false });
+  "the search takes a worker for each spare core, and finds the same fix": async (world) => {
+    const alone = await searchWith(world, 2);
     assert.equal(alone.workerCount, 1);
-    assert.deepEqual(await searchWith(world, { cores: 4, canSuspend: true }), { statement: alone.statement, workerCount: 3 });
+    assert.deepEqual(await searchWith(world, 4), { statement: alone.statement, workerCount: 3 });
   },
 
   "a design in the workspace is diagnosed after an edit, and its fix keeps the comments": async (world) => {

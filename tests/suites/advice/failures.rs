@@ -1,5 +1,6 @@
 //! Tests that lint reports the causes of a failed check and proposes a fix (a cure) that makes it pass.
 
+use netsplit_analysis::executor::block_on;
 use netsplit_analysis::guidance::{Failure, diagnose};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_labs::presets;
@@ -10,7 +11,8 @@ use serde_json::json;
 use super::{SEEDS, cases, design_with, simulator};
 
 fn first_failure(document: &Document) -> Failure {
-    let failures = diagnose(document, &simulator()).unwrap_or_else(|issues| panic!("{issues}"));
+    let failures =
+        block_on(diagnose(document, &simulator())).unwrap_or_else(|issues| panic!("{issues}"));
     failures.into_iter().next().expect("a check does not pass")
 }
 
@@ -30,7 +32,7 @@ fn assert_fix_passes_slos(document: &Document, failure: &Failure, remedy: &str) 
 
 #[test]
 fn a_healthy_design_has_no_failures() {
-    let failures = diagnose(&design_with(&json!({})), &simulator()).expect("it runs");
+    let failures = block_on(diagnose(&design_with(&json!({})), &simulator())).expect("it runs");
     assert!(failures.is_empty(), "{failures:?}");
 }
 

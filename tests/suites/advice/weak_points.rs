@@ -1,6 +1,6 @@
 //! The weak points of small designs, which follow from their construction.
 
-use netsplit_analysis::executor::Serial;
+use netsplit_analysis::executor::{Serial, block_on};
 use netsplit_analysis::weak_points::FailureMode::{Crash, Hang, Slow};
 use netsplit_analysis::weak_points::{
     Cell, CellKey, Change, FailureMode, Part, State, Survey, Untested, Weakness, changes,
@@ -35,7 +35,7 @@ pub(super) fn cells(survey: &Survey) -> Vec<Cell> {
 }
 
 pub(super) fn proposed(survey: &Survey, cells: &[Cell], count: usize) -> Vec<Change> {
-    changes(survey, cells, &survey.load(), count, &Serial)
+    block_on(changes(survey, cells, &survey.load(), count, &Serial, &|_| {}))
 }
 
 fn cell(survey: &Survey, node: &str, failure: FailureMode) -> Cell {

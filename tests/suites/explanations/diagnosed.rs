@@ -2,7 +2,7 @@
 
 use netsplit_analysis::diagnosis::answer::Diagnosis;
 use netsplit_analysis::diagnosis::measure_causes;
-use netsplit_analysis::guidance::Job;
+use netsplit_analysis::executor::{Serial, block_on};
 use netsplit_base::time::Instant;
 use netsplit_replay::figures::drawing::{self, Style};
 use netsplit_replay::replay::Replay;
@@ -100,8 +100,7 @@ fn a_service_leaves_a_region_that_is_far_away_but_not_one_that_fails() {
         let document = three_regions(&faults);
         let run = labs::run(&document, 1);
         let mut diagnosis = Diagnosis::of(&run, 1);
-        let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-        diagnosis.experiment(&document, (&run, 1), &run_jobs, &|| false);
+        block_on(diagnosis.experiment(&document, (&run, 1), &Serial, &|| false));
         json!(diagnosis.answers)[0]["fix"]["set"].clone()
     };
     let without_asia = json!([r#"nodes.api.zones=["us/a","eu/a"]"#]);

@@ -1,8 +1,8 @@
 //! The Impact of an incident, and SLOs on a topic.
 
 use netsplit_analysis::diagnosis::answer::Diagnosis;
-use netsplit_analysis::diagnosis::review::{Impact, Review, ReviewJob};
-use netsplit_analysis::guidance::Job;
+use netsplit_analysis::diagnosis::review::{Impact, Review};
+use netsplit_analysis::executor::{Serial, Task, block_on};
 use netsplit_labs::presets;
 use netsplit_scenario::evaluation::harm_list::Victim;
 use netsplit_scenario::evaluation::recordings::Recordings;
@@ -31,10 +31,9 @@ fn the_sliced_review_of_the_page_equals_that_of_the_command() {
     let document = document(&scenario);
     let run = labs::run(&document, 1);
     let mut diagnosis = Diagnosis::default();
-    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-    diagnosis.review_and_experiment(&document, (&run, 1), &run_jobs, &|| false);
+    block_on(diagnosis.review_and_experiment(&document, (&run, 1), &Serial, &|| false));
     assert!(diagnosis.review.impact.is_some());
-    let mut job = ReviewJob::new(run, 1);
+    let mut job = Task::new(async move |slices| Review::of(&run, 1, slices).await);
     let mut store = netsplit_analysis::experiment::store::RunStore::default();
     let sliced = std::iter::repeat_with(|| job.advance(5000, &mut store)).flatten().next();
     assert_eq!(sliced, Some(diagnosis.review));

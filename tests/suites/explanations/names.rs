@@ -1,7 +1,7 @@
 //! Tests that keys and labels change only the names in a sentence.
 
 use netsplit_analysis::diagnosis::answer::Diagnosis;
-use netsplit_analysis::guidance::Job;
+use netsplit_analysis::executor::{Serial, block_on};
 use netsplit_scenario::sentence::Sentence;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
@@ -57,8 +57,7 @@ fn sentences(scenario: &Value) -> Vec<Sentence> {
     let document = document(scenario);
     let run = labs::run(&document, 1);
     let mut diagnosis = Diagnosis::of(&run, 1);
-    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-    diagnosis.review_and_experiment(&document, (&run, 1), &run_jobs, &|| false);
+    block_on(diagnosis.review_and_experiment(&document, (&run, 1), &Serial, &|| false));
     let parts = diagnosis
         .answers
         .iter()

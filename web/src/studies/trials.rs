@@ -83,7 +83,7 @@ impl Jobs<Sampler> for Trials {
             SamplerResponse::Trial(number, result) => self.unsent_results.push((number, result)),
             SamplerResponse::Progress(Ok(report)) => self.receive_report(*report),
             SamplerResponse::Progress(Err(refusal)) => self.start_error = Some(refusal),
-            SamplerResponse::Sample(_) => {}
+            SamplerResponse::Sample(_) | SamplerResponse::Search(_) => {}
         }
     }
 

@@ -39,7 +39,9 @@ pub(crate) fn spare_cores(busy_cores: usize) -> usize {
 /// Work that is distributed over the workers of a pool.
 pub(crate) trait Jobs<S: Service> {
     /// The first request to each worker.
-    fn setup_request(&self) -> Option<S::Request>;
+    fn setup_request(&self) -> Option<S::Request> {
+        None
+    }
     /// The most workers. By default, one core is left for the page.
     fn worker_count(&self) -> usize {
         spare_cores(1)

@@ -3,36 +3,17 @@
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
-use netsplit_worker::search::{Coordinator, SearchRequest, SearchResponse};
-pub use netsplit_worker::search::{Search, Target};
-use wasm_bindgen::JsValue;
+use netsplit_worker::search::Dispatcher;
+pub use netsplit_worker::search::{Search, SearchProgress, Target};
 use yew::Callback;
 
-use super::client::Service;
 use super::pool::{Jobs, Pool, spare_cores};
-use super::{program, protocol};
-
-impl Service for Search {
-    type Request = SearchRequest;
-    type Response = SearchResponse;
-
-    fn program() -> JsValue {
-        program::tools("startSearch")
-    }
-
-    fn encode(request: &SearchRequest) -> JsValue {
-        protocol::request(request)
-    }
-
-    fn decode(response: &JsValue) -> Option<SearchResponse> {
-        protocol::unpack(response)
-    }
-}
+use super::sampler::{Sampler, SamplerRequest, SamplerResponse};
 
 /// A report about a search.
 pub enum SearchEvent {
-    /// It has completed so many runs.
-    Progress(usize),
+    /// It goes on.
+    Progress(SearchProgress),
     /// It has ended with an answer as JSON, or with a message for the user.
     Finished(Result<String, String>),
 }
@@ -40,14 +21,8 @@ pub enum SearchEvent {
 /// The jobs of a pool.
 enum State {
     Waiting,
-    Searching(Box<Coordinator>, Callback<SearchEvent>),
+    Searching(Box<Dispatcher>, Callback<SearchEvent>),
     Ended,
-}
-
-/// A worker can wait for another only with JavaScript Promise Integration. One core is left for the page.
-fn worker_count() -> usize {
-    let api = protocol::field(&js_sys::global(), "WebAssembly");
-    api.and_then(|api| protocol::field(&api, "Suspending")).map_or(1, |_| spare_cores(1).max(1))
 }
 
 impl State {
@@ -58,26 +33,20 @@ impl State {
     }
 }
 
-impl Jobs<Search> for State {
-    fn setup_request(&self) -> Option<SearchRequest> {
-        None
+impl Jobs<Sampler> for State {
+    fn next(&mut self, worker: usize) -> Option<SamplerRequest> {
+        let Self::Searching(dispatcher, _) = self else { return None };
+        dispatcher.next(worker).map(SamplerRequest::Search)
     }
 
-    fn worker_count(&self) -> usize {
-        worker_count()
-    }
-
-    fn next(&mut self, worker: usize) -> Option<SearchRequest> {
-        let Self::Searching(coordinator, _) = self else { return None };
-        coordinator.next(worker)
-    }
-
-    fn take(&mut self, response: SearchResponse) {
-        let Self::Searching(coordinator, notify) = self else { return };
-        coordinator.take(response);
-        match coordinator.answer().cloned() {
-            Some(answer) => self.end(answer),
-            None => notify.emit(SearchEvent::Progress(coordinator.task_count())),
+    fn take(&mut self, response: SamplerResponse) {
+        if let (Self::Searching(dispatcher, notify), SamplerResponse::Search(response)) =
+            (&mut *self, response)
+        {
+            match dispatcher.take(response) {
+                Some(answer) => self.end(answer),
+                None => notify.emit(SearchEvent::Progress(dispatcher.progress.clone())),
+            }
         }
     }
 
@@ -89,7 +58,7 @@ impl Jobs<Search> for State {
 /// The workers of one search. Dropping them cancels it.
 pub struct SearchPool {
     state: Rc<RefCell<State>>,
-    pool: Pool<Search>,
+    pool: Pool,
 }
 
 thread_local! {
@@ -108,8 +77,8 @@ impl SearchPool {
     /// Starts a search.
     pub fn start(search: Search, notify: Callback<SearchEvent>) -> Self {
         let this = Self::waiting();
-        let coordinator = Box::new(Coordinator::new(search, worker_count()));
-        this.state.replace(State::Searching(coordinator, notify));
+        let dispatcher = Box::new(Dispatcher::new(search, spare_cores(1).max(1)));
+        this.state.replace(State::Searching(dispatcher, notify));
         RUNNING.set(Rc::downgrade(&this.state));
         this.pool.wake();
         this

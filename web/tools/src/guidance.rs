@@ -2,7 +2,7 @@
 //!
 //! Arguments and results are JSON.
 
-use netsplit_analysis::executor::Serial;
+use netsplit_analysis::executor::{Serial, block_on};
 use netsplit_analysis::guidance;
 use netsplit_analysis::guidance::guide::{self, Answers};
 use netsplit_analysis::guidance::{
@@ -12,10 +12,9 @@ use netsplit_base::params::{Field, Issue, Issues};
 use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
+use netsplit_worker::search::answer::answers;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
-
-use crate::fixes::answers;
 
 /// The event budget for measuring one piece of advice: a few seconds in a browser.
 const ADVICE_EVENT_BUDGET: f64 = 5e6;
@@ -49,7 +48,7 @@ pub fn diagnose(
 ) -> Result<String, String> {
     let answers = ScenarioText { json: scenario.into(), is_lab }.parse().and_then(|document| {
         let run = runner::run_sampled(&document, seed, sample)?;
-        Ok(answers(&document, (&run, seed), &|_| true, &Serial))
+        Ok(block_on(answers(&document, (&run, seed), &|_| true, &Serial)))
     });
     to_json_result(answers.map(|answers| json!(answers)))
 }
@@ -61,7 +60,7 @@ pub fn diagnose(
 #[wasm_bindgen(skip_typescript)]
 pub fn advise(scenario: &str, is_lab: bool) -> Result<String, String> {
     with_simulator(&ScenarioText { json: scenario.into(), is_lab }, |document, simulator| {
-        let failures = guidance::diagnose(document, simulator)?.into_iter();
+        let failures = block_on(guidance::diagnose(document, simulator))?.into_iter();
         let failures: Value = failures.map(|diagnosis| failure_json(document, diagnosis)).collect();
         let advice =
             advisor::group_by_rule(document)?.into_iter().map(|(representative, similar)| {
@@ -86,8 +85,9 @@ pub fn advise(scenario: &str, is_lab: bool) -> Result<String, String> {
 pub fn worth(scenario: &str, is_lab: bool, index: usize) -> Result<String, String> {
     with_simulator(&ScenarioText { json: scenario.into(), is_lab }, |document, simulator| {
         let advice = advisor::group_by_rule(document)?;
-        let result =
-            advice.get(index).map(|(advice, _)| guidance::assess(document, advice, simulator));
+        let result = advice
+            .get(index)
+            .map(|(advice, _)| block_on(guidance::assess(document, advice, simulator)));
         Ok(result.map_or(Value::Null, |rated_fix| assessment_json(document, rated_fix)))
     })
 }

@@ -2,7 +2,6 @@
 
 pub mod challenge;
 pub mod completion;
-pub mod fixes;
 pub mod guidance;
 pub mod histories;
 pub mod inputs;

@@ -1,5 +1,5 @@
-//! The sampler: a worker that runs designs and trials for studies, and returns only their results. It receives the
-//! designs first, then one run request at a time. It runs in the tools binary; the page uses only the message types.
+//! The sampler: a worker that runs the designs and trials of studies and the jobs of searches, and returns only their results.
+//! It runs in the tools binary; the page uses only the message types.
 
 use netsplit_analysis::experiment::TrialId;
 use netsplit_analysis::experiment::seeds::{Design, RunResults};
@@ -7,7 +7,8 @@ use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::experiment::{Coordinator, ExperimentSpec, Job, Report, TRIAL_BACKLOG};
-use super::protocol::Packed;
+use super::protocol::{Packed, pack};
+use super::search::{SearchRequest, SearchResponse, SearchWorker};
 use super::server;
 
 /// A scenario with settings that override some of its values.
@@ -32,6 +33,8 @@ pub enum SamplerRequest {
     Begin(Box<ExperimentSpec>),
     /// Trial results for the coordinator, and the number of new trials requested.
     Advance(Vec<(TrialId, Packed)>, u32),
+    /// A step of a search for a fix.
+    Search(SearchRequest),
 }
 
 /// A message from a sampler.
@@ -43,6 +46,8 @@ pub enum SamplerResponse {
     Trial(TrialId, Packed),
     /// The experiment's progress, or the error that prevented it from starting.
     Progress(Result<Box<Report>, String>),
+    /// A step of a search for a fix.
+    Search(SearchResponse),
 }
 
 /// Identifies a run by design and seed.
@@ -74,6 +79,7 @@ pub fn start_sampler() {
 pub struct Sampler {
     designs: Vec<Result<Design, String>>,
     coordinator: Option<Coordinator>,
+    search: SearchWorker,
 }
 
 impl Sampler {
@@ -96,6 +102,9 @@ impl Sampler {
             SamplerRequest::Advance(answers, wanted) => {
                 SamplerResponse::Progress(Ok(self.coordinator.as_mut()?.advance(answers, wanted)))
             }
+            SamplerRequest::Search(request) => {
+                SamplerResponse::Search(self.search.execute(request, post_progress)?)
+            }
         })
     }
 
@@ -103,6 +112,10 @@ impl Sampler {
         let coordinator = Coordinator::new(spec).map_err(|issues| issues.to_string())?;
         Ok(self.coordinator.insert(coordinator).advance(Vec::new(), TRIAL_BACKLOG))
     }
+}
+
+fn post_progress(response: SearchResponse) {
+    server::post("progress", &pack(&SamplerResponse::Search(response)), &js_sys::Array::new());
 }
 
 fn plan_design(variant: &DesignVariant) -> Result<Design, String> {

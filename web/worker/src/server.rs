@@ -19,16 +19,11 @@ pub fn post(name: &str, value: &JsValue, buffers: &Array) {
     let _ = worker_scope().post_message_with_transfer(&protocol::message(name, value), buffers);
 }
 
-/// Reports each panic to the page.
-pub fn report_panics() {
+/// Passes each message from the page to `receive`, and reports panics to the page.
+pub fn listen(mut receive: impl FnMut(&JsValue) + 'static) {
     std::panic::set_hook(Box::new(|panic| {
         post("error", &panic.to_string().into(), &Array::new());
     }));
-}
-
-/// Passes each message from the page to `receive`, and reports panics to the page.
-pub fn listen(mut receive: impl FnMut(&JsValue) + 'static) {
-    report_panics();
     let listener = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| receive(&event.data()));
     worker_scope().set_onmessage(Some(listener.into_js_value().unchecked_ref()));
     post("ready", &JsValue::TRUE, &Array::new());

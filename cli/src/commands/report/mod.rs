@@ -5,6 +5,7 @@ mod gate;
 mod json;
 mod text;
 
+use netsplit_analysis::executor::block_on;
 use netsplit_analysis::weak_points::{
     self, Cell, Change, Explanation, Incident, LoadLimit, Survey, Table,
 };
@@ -41,14 +42,16 @@ pub(super) fn report(options: &Report) -> Result<CheckOutcome, Issues> {
         .finish_after(|| Survey::new(&link.document, link.seed))?;
     let outages = survey.total_outages().iter().filter(|incident| gate.asks_for(incident));
     let incidents: Vec<_> = survey.incidents().iter().chain(outages).collect();
-    let findings = Findings::of(options, &survey, &incidents);
+    let mut findings = Findings::of(options, &survey, &incidents);
     let decision = gate.decide(&findings);
     if options.json {
+        findings.search(&|_| {});
         output::print_json(&json::report_json(&findings, &decision.reasons))?;
     } else if options.markdown {
+        findings.search(&|_| {});
         output::print(&text::markdown(&findings, &decision.reasons))?;
     } else {
-        output::print(&text::plain(&findings, &decision.reasons))?;
+        text::print_plain(&mut findings, &decision.reasons)?;
     }
     Ok(decision.outcome)
 }
@@ -56,17 +59,18 @@ pub(super) fn report(options: &Report) -> Result<CheckOutcome, Issues> {
 impl<'a> Findings<'a> {
     fn of(options: &'a Report, survey: &'a Survey, incidents: &[&Incident]) -> Self {
         let progress = Progress::bar("testing", incidents.len() + 1, "experiments");
-        let cell = |incident: &&Incident| progress.run_step(|| survey.cell(incident));
-        let (load, cells): (_, Vec<_>) = rayon::join(
-            || progress.run_step(|| survey.load()),
-            || incidents.par_iter().with_max_len(1).map(cell).collect(),
-        );
-        progress.clear();
+        let (cells, load) = block_on(survey.cells_and_load(incidents, None, &AllCores(&progress)));
+        Self { options, survey, cells, load, changes: Vec::new() }
+    }
+
+    /// Finds the changes, and passes each to `print` as soon as it is final.
+    fn search(&mut self, print: &dyn Fn(&Change)) {
         let progress = Progress::counter("testing changes", "experiments");
-        let usual = &cells[..survey.incidents().len()];
-        let changes =
-            weak_points::changes(survey, usual, &load, options.fixes, &AllCores(&progress));
-        Self { options, survey, cells, load, changes }
+        let Self { options, survey, cells, load, .. } = &*self;
+        let (usual, cores) = (&cells[..survey.incidents().len()], AllCores(&progress));
+        let print = |change: &Change| progress.suspend(|| print(change));
+        self.changes =
+            block_on(weak_points::changes(survey, usual, load, options.fixes, &cores, &print));
     }
 
     fn table(&self) -> Table<'_> {

@@ -1,12 +1,17 @@
 //! The table for a terminal, and as Markdown.
 
+use std::cell::RefCell;
+
 use netsplit_analysis::distinct::distinct;
-use netsplit_analysis::weak_points::{Cell, FailureMode, Part, Row, State, Table, Untested};
+use netsplit_analysis::weak_points::{
+    Cell, Change, FailureMode, Part, Row, State, Table, Untested,
+};
+use netsplit_base::params::Issues;
 use netsplit_formats::run_export::markdown_text;
 use netsplit_scenario::sentence::Sentence;
 
 use super::Findings;
-use crate::output::{sanitize, sanitize_line};
+use crate::output::{print, sanitize, sanitize_line};
 use crate::report::set_flags;
 use crate::terminal::{MAX_WIDTH, Terminal, Tone};
 
@@ -14,6 +19,9 @@ const INDENT: &str = "  ";
 
 /// The most lines without `--verbose`, besides one for each node.
 const MAX_LINES: usize = 30;
+
+/// The lines that a change usually takes, with its cost and its flags.
+const CHANGE_LINES: usize = 4;
 
 /// The most reasons of a gate that are printed without `--verbose`.
 const MAX_GATE_LINES: usize = 5;
@@ -43,29 +51,52 @@ struct Layout {
     max_areas: usize,
 }
 
-/// Formats the report with the most detail that fits `MAX_LINES` plus one line for each node.
-pub(super) fn plain(findings: &Findings<'_>, gate_reasons: &[String]) -> String {
-    let table = findings.table();
-    let headline = headline(findings, &table);
-    let max_lines = MAX_LINES + findings.survey.calm().topology.nodes.len();
-    let lay_out = |layout| lay_out(findings, (&table, &headline), gate_reasons, layout).finish();
-    let mut text = lay_out(Layout { is_dense: false, max_areas: usize::MAX });
-    for max_areas in [usize::MAX, 6, 3, 1] {
-        if !findings.options.verbose && text.lines().count() > max_lines {
-            text = lay_out(Layout { is_dense: true, max_areas });
-        }
+impl Layout {
+    fn terminal(self) -> Terminal {
+        Terminal::for_stdout().wrapped().dense(self.is_dense)
     }
-    text
 }
 
-fn lay_out(
-    findings: &Findings<'_>,
-    (table, headline): (&Table<'_>, &Sentence),
+/// Prints the table, then each change as the search finds it, and then the notices.
+///
+/// It has the most detail that fits `MAX_LINES` plus one line for each node.
+pub(super) fn print_plain(
+    findings: &mut Findings<'_>,
     gate_reasons: &[String],
-    layout: Layout,
-) -> Terminal {
-    let is_verbose = findings.options.verbose;
-    let mut out = Terminal::for_stdout().wrapped().dense(layout.is_dense);
+) -> Result<bool, Issues> {
+    let table = findings.table();
+    let headline = headline(findings, &table);
+    let options = findings.options;
+    let change_lines = table.worst().map_or(0, |_| CHANGE_LINES * options.fixes);
+    let fits = |layout: &Layout| {
+        let parts =
+            [opening(findings, &headline, *layout), closing(findings, gate_reasons, *layout)];
+        parts.concat().lines().count() + change_lines
+            <= MAX_LINES + findings.survey.calm().topology.nodes.len()
+    };
+    let layouts = [(false, usize::MAX), (true, usize::MAX), (true, 6), (true, 3), (true, 1)]
+        .map(|(is_dense, max_areas)| Layout { is_dense, max_areas });
+    let layout = layouts.into_iter().find(|it| options.verbose || fits(it)).unwrap_or(layouts[4]);
+    print(&opening(findings, &headline, layout))?;
+    let printed = RefCell::new(Vec::new());
+    findings.search(&|change| {
+        let number = printed.borrow().len() + 1;
+        printed.borrow_mut().push(print(&change_text(number, change, layout)));
+    });
+    printed.into_inner().into_iter().collect::<Result<Vec<_>, _>>()?;
+    let mut out = layout.terminal();
+    if lacks_changes(findings, &findings.table()) {
+        out.paragraph(INDENT, Tone::Plain, "", NO_CHANGE);
+    }
+    let none = out.finish();
+    let is_spaced = !(layout.is_dense || findings.changes.is_empty() && none.is_empty());
+    let gap = if is_spaced { "\n" } else { "" };
+    print(&format!("{none}{gap}{}", closing(findings, gate_reasons, layout)))
+}
+
+/// Everything before the changes.
+fn opening(findings: &Findings<'_>, headline: &Sentence, layout: Layout) -> String {
+    let (table, mut out) = (&findings.table(), layout.terminal());
     if let Some(title) = findings.survey.design().value()["title"].as_str() {
         out.paragraph("", Tone::Strong, title, "");
         out.blank_line();
@@ -80,12 +111,13 @@ fn lay_out(
     }
     out.blank_line();
     out.paragraph(INDENT, Tone::Strong, "Load: ", &findings.load.text.unbreakable());
-    out.blank_line();
-    write_changes(&mut out, findings);
-    if lacks_changes(findings, table) {
-        out.paragraph(INDENT, Tone::Plain, "", NO_CHANGE);
-    }
-    out.blank_line();
+    out.finish() + if layout.is_dense { "" } else { "\n" }
+}
+
+/// Everything after the changes.
+fn closing(findings: &Findings<'_>, gate_reasons: &[String], layout: Layout) -> String {
+    let (table, mut out) = (&findings.table(), layout.terminal());
+    let is_verbose = findings.options.verbose;
     if is_verbose {
         write_causes(&mut out, findings, table);
     }
@@ -102,7 +134,7 @@ fn lay_out(
     if gate_reasons.len() > shown {
         out.unwrapped_line(&format!("--verbose prints {} more.", gate_reasons.len() - shown));
     }
-    out
+    out.finish()
 }
 
 fn untested_reasons(table: &Table<'_>) -> Vec<&'static str> {
@@ -148,15 +180,15 @@ fn write_rows(out: &mut Terminal, table: &Table<'_>, max_areas: usize) {
     }
 }
 
-fn write_changes(out: &mut Terminal, findings: &Findings<'_>) {
-    for (number, change) in (1..).zip(&findings.changes) {
-        let text = format!("{} {}", change.text.unbreakable(), change.gain.unbreakable());
-        out.paragraph(INDENT, Tone::Strong, &format!("Fix {number}: "), &text);
-        if let Some(cost) = &change.cost {
-            out.paragraph(INDENT, Tone::Strong, "Cost:  ", &cost.unbreakable());
-        }
-        out.unwrapped_line(&format!("{INDENT}{:7}{}", "", set_flags(&change.set)));
+fn change_text(number: usize, change: &Change, layout: Layout) -> String {
+    let mut out = layout.terminal();
+    let text = format!("{} {}", change.text.unbreakable(), change.gain.unbreakable());
+    out.paragraph(INDENT, Tone::Strong, &format!("Fix {number}: "), &text);
+    if let Some(cost) = &change.cost {
+        out.paragraph(INDENT, Tone::Strong, "Cost:  ", &cost.unbreakable());
     }
+    out.unwrapped_line(&format!("{INDENT}{:7}{}", "", set_flags(&change.set)));
+    out.finish()
 }
 
 fn write_causes(out: &mut Terminal, findings: &Findings<'_>, table: &Table<'_>) {

@@ -27,7 +27,7 @@ use super::sliced::RunDiagnosis;
 use super::trigger::{ClearedFaults, Triggers};
 use super::{Findings, diagnose};
 use crate::diagnosis::{CauseChain, Profile};
-use crate::executor::{Executor, Serial};
+use crate::executor::{Executor, Serial, block_on};
 use crate::guidance::simulator::Simulator;
 use netsplit_scenario::runner;
 
@@ -115,7 +115,7 @@ impl Diagnosis {
     /// Finds the triggers of each failed SLO in [`Self::answers`], and one fix, by experiment. `run` must be the run of `document` that was diagnosed.
     ///
     /// `executor` executes the reruns. The search also ends once `is_cancelled` returns true.
-    pub fn experiment(
+    pub async fn experiment(
         &mut self,
         document: &Document,
         (run, seed): (&Run, u32),
@@ -124,11 +124,11 @@ impl Diagnosis {
     ) {
         let simulator =
             Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, executor).reusing(&self.recordings);
-        self.experiment_with(document, (run, seed), simulator, is_cancelled);
+        self.experiment_with(document, (run, seed), simulator, is_cancelled).await;
     }
 
     /// Like [`Self::experiment`], but first fills in [`Self::review`]. Both share their reruns.
-    pub fn review_and_experiment(
+    pub async fn review_and_experiment(
         &mut self,
         document: &Document,
         (run, seed): (&Run, u32),
@@ -137,18 +137,20 @@ impl Diagnosis {
     ) {
         let simulator =
             Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, executor).reusing(&self.recordings);
-        self.review = Review::of((run, seed), &simulator, is_cancelled);
-        self.experiment_with(document, (run, seed), simulator, is_cancelled);
+        let budget = Budget { is_cancelled, ..Budget::of(EXPERIMENT_EVENT_BUDGET) };
+        self.review = Review::with(run, seed, &Reruns::new(&simulator, budget, 0)).await;
+        self.experiment_with(document, (run, seed), simulator, is_cancelled).await;
     }
 
     /// The least that a report needs: the notices about defaults, and the Impact.
     pub fn minimal(run: &Run, seed: u32, recordings: &Recordings) -> Self {
         let simulator = Simulator::new(1, EXPERIMENT_EVENT_BUDGET, &Serial).reusing(recordings);
-        let review = Review::of((run, seed), &simulator, &|| false);
+        let reruns = Reruns::new(&simulator, Budget::of(EXPERIMENT_EVENT_BUDGET), 0);
+        let review = block_on(Review::with(run, seed, &reruns));
         Self { caveats: default_caveats(run, seed), review, ..Self::default() }
     }
 
-    fn experiment_with(
+    async fn experiment_with(
         &mut self,
         document: &Document,
         (run, seed): (&Run, u32),
@@ -169,15 +171,15 @@ impl Diagnosis {
             traced_events: MAX_EVENTS_TO_TRACE,
             is_cancelled,
         };
-        let reruns = Reruns::new(&simulator, budget, &failing);
+        let reruns = Reruns::new(&simulator, budget, run.summary.events);
         let profile = self.profile.take().map(Rc::new);
         reruns.add_profile(&failing, profile.clone());
-        let findings = diagnose(&goal, &failing, &reruns);
+        let findings = diagnose(&goal, &failing, &reruns).await;
         let mut cleared = ClearedFaults::default();
         let mut has_new_cause = false;
         for (index, answer) in self.answers.iter_mut().enumerate().take(goal.targets.len()) {
             let old_causes = answer.causes().to_vec();
-            answer.explain(&findings, index, document);
+            answer.explain(&findings, index, document).await;
             answer.stopped_early |= findings.explanations[index].triggers.is_none()
                 || answer.remedy.fix().is_none() && reruns.is_exhausted();
             let id = goal.targets[index].check.id().to_owned();
@@ -205,12 +207,21 @@ impl Answer {
     }
 
     /// Takes the trigger, the cause and the fix of the target at `index`.
-    pub(super) fn explain(&mut self, findings: &Findings<'_>, index: usize, document: &Document) {
+    pub(super) async fn explain(
+        &mut self,
+        findings: &Findings<'_>,
+        index: usize,
+        document: &Document,
+    ) {
         let Findings { explanations, search, trials } = findings;
         let explanation = &explanations[index];
         let lone_node = explanation.cause.as_ref().and_then(|chain| chain.lone_node);
-        let remedy = |trials| Remedy::of(search, (trials, index), lone_node, document);
-        self.remedy = trials.as_ref().map_or_default(remedy);
+        self.remedy = match trials {
+            Some(trials) => {
+                Box::pin(Remedy::of(search, (trials, index), lone_node, document)).await
+            }
+            None => Remedy::default(),
+        };
         self.triggers = explanation.triggers.clone().unwrap_or_default();
         self.cause_text = search.cause_text(index, explanation.cause.as_ref());
         self.cause.clone_from(&explanation.cause);

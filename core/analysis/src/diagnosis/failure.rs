@@ -65,9 +65,12 @@ impl Failure {
 ///
 /// # Errors
 /// Every validation error in the scenario.
-pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Failure>, Issues> {
+pub async fn diagnose(
+    document: &Document,
+    simulator: &Simulator<'_>,
+) -> Result<Vec<Failure>, Issues> {
     runner::plan(document)?;
-    let baseline = simulator.run_all_seeds(document)?;
+    let baseline = simulator.run_all_seeds(document).await?;
     let checks = Check::unmet_in(&baseline);
     let names: Vec<_> = checks.iter().map(|check| check.name.clone()).collect();
     let mut goal = Goal::default();
@@ -90,8 +93,9 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
         }
     }
     if !goal.targets.is_empty() {
-        let reruns = Reruns::new(simulator, Budget::of(simulator.event_budget()), &baseline);
-        failures.extend(with_fixes(&goal, &baseline, &reruns));
+        let budget = Budget::of(simulator.event_budget());
+        let reruns = Reruns::new(simulator, budget, baseline.runs[0].events);
+        failures.extend(with_fixes(&goal, &baseline, &reruns).await);
     }
     let in_order =
         names.iter().filter_map(|name| failures.iter().find(|failure| failure.check == *name));
@@ -101,33 +105,32 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
 const TRUNCATED: &str = "Fixes cannot be evaluated because the run was truncated; shorten the duration or lower the request rate";
 const NOT_AN_SLO: &str = "Netsplit did not search for a fix, because this check is not an SLO; add the check to `slos` to enable the search";
 
-fn with_fixes(goal: &Goal<'_>, baseline: &Sample, reruns: &Reruns<'_>) -> Vec<Failure> {
-    let findings = super::diagnose(goal, baseline, reruns);
-    let search = &findings.search;
-    let describe = |(index, target): (usize, &Target<'_>)| {
-        let mut failure = Failure::of(target, baseline);
-        failure.answer.explain(&findings, index, &baseline.document);
+async fn with_fixes(goal: &Goal<'_>, baseline: &Sample, reruns: &Reruns<'_>) -> Vec<Failure> {
+    let findings = super::diagnose(goal, baseline, reruns).await;
+    let (search, design, simulator) = (&findings.search, &baseline.document, reruns.simulator);
+    let mut failures = Vec::new();
+    for (index, target) in goal.targets.iter().enumerate() {
+        let failure = failures.push_mut(Failure::of(target, baseline));
+        failure.answer.explain(&findings, index, design).await;
         let advice = |candidate: &Candidate| {
-            candidate.advice(&baseline.document, failure.rule, &failure.path, &failure.problem)
+            candidate.advice(design, failure.rule, &failure.path, &failure.problem)
         };
         if let Some(fix) = search.fix_of(index) {
-            failure.cure =
-                Some(fix.assess(&baseline.document, &advice(&fix.candidate), reruns.simulator));
-        } else {
-            let partial = search
-                .partial_fix_of(index)
-                .map(|candidate| assess(&baseline.document, &advice(candidate), reruns.simulator));
-            failure.mitigation = partial
-                .filter(|partial| partial.rating != Rating::Harmful && partial.benefit > 0.0);
-            let reason = if reruns.is_exhausted() {
-                "; the search stopped because it used up its simulation budget"
-            } else {
-                ""
-            };
-            failure.no_cure =
-                Some(format!("No fix was found (changes tried: {}){reason}", search.tried_count));
+            failure.cure = Some(fix.assess(design, &advice(&fix.candidate), simulator).await);
+            continue;
         }
-        failure
-    };
-    goal.targets.iter().enumerate().map(describe).collect()
+        if let Some(candidate) = search.partial_fix_of(index) {
+            let partial = assess(design, &advice(candidate), simulator).await;
+            failure.mitigation =
+                Some(partial).filter(|it| it.rating != Rating::Harmful && it.benefit > 0.0);
+        }
+        let reason = if reruns.is_exhausted() {
+            "; the search stopped because it used up its simulation budget"
+        } else {
+            ""
+        };
+        failure.no_cure =
+            Some(format!("No fix was found (changes tried: {}){reason}", search.tried_count));
+    }
+    failures
 }

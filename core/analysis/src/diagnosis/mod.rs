@@ -11,11 +11,9 @@ pub(crate) mod goal;
 pub(crate) mod reruns;
 pub mod review;
 pub mod sliced;
-mod sliced_reruns;
 pub mod trigger;
 
-use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_scenario::scenario::Document;
+use netsplit_base::summary::CheckOutcome;
 
 use crate::distinct::distinct;
 use crate::guidance::simulator::{Sample, without_lesson};
@@ -30,9 +28,6 @@ pub use cause::change::{
     Attribution, CauseChain, Change, ChangeStudy, MAX_STATEMENT_WORDS, Opening, Profile, Profiler,
     Scope, first_that_fits, fits_statement,
 };
-
-/// The fraction of a budget that the search for triggers may use, so that many faults leave enough for the fix.
-const TRIGGER_BUDGET_RATIO: f64 = 1.0 / 3.0;
 
 /// Why one target is missed.
 struct Explanation {
@@ -50,40 +45,40 @@ pub(crate) struct Findings<'a> {
 }
 
 /// Explains each target of `goal`, which some run of `failing` misses, and searches for one change that meets as many as possible.
-pub(crate) fn diagnose<'a>(
+pub(crate) async fn diagnose<'a>(
     goal: &'a Goal<'a>,
     failing: &Sample,
     reruns: &'a Reruns<'a>,
 ) -> Findings<'a> {
     let failing = Sample { document: without_lesson(&failing.document), ..failing.clone() };
-    let unexplained = goal.targets.iter().filter(|_| goal.triggers.is_none());
-    let explanations: Vec<_> =
-        unexplained.map(|target| explain(target, &failing, reruns)).collect();
+    let mut explanations = Vec::new();
+    for target in goal.targets.iter().filter(|_| goal.triggers.is_none()) {
+        explanations.push(explain(target, &failing, reruns).await);
+    }
     let found = explanations.iter().filter_map(|explanation| explanation.triggers.as_ref());
     let paths = found.flat_map(|triggers| &triggers.paths).chain(goal.triggers.iter().flatten());
-    let trials = Trials::new(goal, &failing, &distinct(paths.cloned()), reruns);
-    Findings { search: trials.as_ref().map_or_default(search), explanations, trials }
+    let trials = Trials::new(goal, &failing, &distinct(paths.cloned()), reruns).await;
+    let search = match &trials {
+        Some(trials) => Box::pin(search(trials)).await,
+        None => SearchResult::default(),
+    };
+    Findings { explanations, search, trials }
 }
 
-fn explain(target: &Target<'_>, failing: &Sample, reruns: &Reruns<'_>) -> Explanation {
+async fn explain(target: &Target<'_>, failing: &Sample, reruns: &Reruns<'_>) -> Explanation {
     let check = &target.check;
     let seed = target.failing_seed(failing);
     let sample = failing.on_seed(seed);
     let summary = &sample.runs[0];
-    let rerun = |document: &Document, seed| {
-        let is_affordable =
-            reruns.can_afford(1, TRIGGER_BUDGET_RATIO) || reruns.simulator.has_run(document, seed);
-        Some(Summary::clone(&is_affordable.then(|| reruns.run(document, seed))??.runs[0]))
-    };
     let search = TriggerSearch {
         check,
         document: &sample.document,
         plan: &sample.plan,
         summary,
         seed,
-        rerun: &rerun,
+        reruns,
     };
-    let triggers = summary.truncated.is_none().then(|| search.run()).flatten();
+    let triggers = if summary.truncated.is_none() { search.run().await } else { None };
     let cause = if check.outcome(summary) == Some(CheckOutcome::No) {
         reruns.cause(
             &sample,

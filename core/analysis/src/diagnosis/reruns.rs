@@ -8,12 +8,15 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_scenario::cause::Harm;
 use netsplit_scenario::evaluation::defaults::symptom_ids;
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
+use netsplit_scenario::evaluation::recordings::Effort;
 use netsplit_scenario::runner::evaluate;
 use netsplit_scenario::runner::{Run, simulation};
 use netsplit_scenario::scenario::Document;
+use serde_json::Value;
 
 use crate::diagnosis::{CauseChain, Profile};
 use crate::experiment::store::RunKey;
+use crate::guidance::advisor::with_settings;
 use crate::guidance::simulator::{Sample, Simulator};
 
 /// The cost of measuring the causes of a run, in plain runs.
@@ -52,12 +55,16 @@ pub(crate) struct Reruns<'a> {
 }
 
 impl<'a> Reruns<'a> {
-    pub(crate) fn new(simulator: &'a Simulator<'a>, budget: Budget<'a>, failing: &Sample) -> Self {
+    pub(crate) fn new(
+        simulator: &'a Simulator<'a>,
+        budget: Budget<'a>,
+        events_per_run: u64,
+    ) -> Self {
         Self {
             simulator,
             budget,
             spent_before: simulator.spent_events(),
-            events_per_run: failing.runs.first().map_or(0.0, |run| run.events as f64),
+            events_per_run: events_per_run as f64,
             is_exhausted: Cell::new(false),
             traces: RefCell::default(),
         }
@@ -81,11 +88,21 @@ impl<'a> Reruns<'a> {
     }
 
     /// Runs a design on one seed; `None` if it is invalid, or the diagnosis is cancelled.
-    pub(super) fn run(&self, document: &Document, seed: u32) -> Option<Sample> {
+    pub(super) async fn run(&self, document: &Document, seed: u32) -> Option<Sample> {
         if (self.budget.is_cancelled)() {
             return None;
         }
-        self.simulator.run_on_seed(std::slice::from_ref(document), seed).pop()?
+        self.simulator.run(document, seed).await
+    }
+
+    /// Like [`Self::run`], for a design with some settings.
+    pub(super) async fn run_with(
+        &self,
+        document: &Document,
+        settings: &[(String, Value)],
+        seed: u32,
+    ) -> Option<Sample> {
+        self.run(&with_settings(document, settings).ok()?, seed).await
     }
 
     /// Supplies the causes of the symptoms of a sample's first run.
@@ -124,6 +141,7 @@ impl<'a> Reruns<'a> {
         }
         let recording = Arc::new(simulation(&sample.plan, key.seed, None).run());
         self.simulator.charge(TRACING_COST * recording.events);
+        self.simulator.recordings().count(Effort::of(&recording));
         let facts = EvaluationContext::new(&sample.plan, &recording);
         self.simulator.recordings().offer_to(&facts);
         skip_fault_free_run(&facts);

@@ -10,6 +10,7 @@ use netsplit_scenario::sentence;
 use netsplit_scenario::sentence::Sentence;
 
 use super::check::Check;
+use super::reruns::Reruns;
 use crate::guidance::advisor::with_settings;
 use suspects::Suspect;
 
@@ -32,8 +33,8 @@ const MAX_HARMLESS_SHARE: f64 = 0.1;
 /// The number of following seeds on which a trigger may be confirmed.
 const CONFIRMATION_SEEDS: u32 = 2;
 
-/// Simulates a design on a seed; `None` if that run is unavailable, as when a budget is spent.
-type Rerun<'a> = &'a dyn Fn(&Document, u32) -> Option<Summary>;
+/// The fraction of a budget that the search for triggers may use, so that many faults leave enough for the fix.
+const BUDGET_RATIO: f64 = 1.0 / 3.0;
 
 /// The faults and load changes without which a check is clearly better.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -83,32 +84,14 @@ pub(super) struct TriggerSearch<'a> {
     pub(super) plan: &'a Plan,
     pub(super) summary: &'a Summary,
     pub(super) seed: u32,
-    pub(super) rerun: Rerun<'a>,
+    pub(super) reruns: &'a Reruns<'a>,
 }
 
 impl TriggerSearch<'_> {
     /// Returns `None` if a necessary rerun is unavailable.
-    pub(super) fn run(&self) -> Option<Triggers> {
+    pub(super) async fn run(&self) -> Option<Triggers> {
         let suspects = suspects::of(self.document, self.summary, self.plan)?;
-        let units = self.units(&suspects)?;
-        let mut removals = Vec::new();
-        self.remove_singly(&units, &mut removals)?;
-        if units.len() > 1 && self.are_partial(&removals) {
-            let joint = self.remove_jointly(&units, &removals)?;
-            if !joint.is_empty() {
-                removals = joint;
-            }
-        }
-        removals.retain(|(removed, _)| self.is_reproducible(removed));
-        if units.len() > 1 && removals.is_empty() {
-            removals = self.remove_jointly(&units, &[])?;
-            removals.retain(|(removed, _)| self.is_reproducible(removed));
-        }
-        for removal in &mut removals {
-            if let Some(fewer) = self.without_harmless_members(removal, &units) {
-                *removal = fewer;
-            }
-        }
+        let removals = self.removals(&suspects).await?;
         let text = (!removals.is_empty())
             .then(|| removals.iter().map(|removal| self.describe(removal)).collect());
         let mut triggers = Triggers { text, ..Triggers::default() };
@@ -125,13 +108,46 @@ impl TriggerSearch<'_> {
         Some(triggers)
     }
 
+    /// The sets of suspects without which the check is clearly better.
+    async fn removals<'s>(&self, suspects: &'s [Suspect]) -> Option<Vec<Removal<'s>>> {
+        let units = self.units(suspects).await?;
+        let mut removals = Vec::new();
+        self.remove_singly(&units, &mut removals).await?;
+        if units.len() > 1 && self.are_partial(&removals) {
+            let joint = self.remove_jointly(&units, &removals).await?;
+            if !joint.is_empty() {
+                removals = joint;
+            }
+        }
+        removals = self.reproducible(removals).await;
+        if units.len() > 1 && removals.is_empty() {
+            removals = self.reproducible(self.remove_jointly(&units, &[]).await?).await;
+        }
+        for removal in &mut removals {
+            if let Some(fewer) = self.without_harmless_members(removal, &units).await {
+                *removal = fewer;
+            }
+        }
+        Some(removals)
+    }
+
+    async fn reproducible<'s>(&self, removals: Vec<Removal<'s>>) -> Vec<Removal<'s>> {
+        let mut kept = Vec::new();
+        for removal in removals {
+            if self.is_reproducible(&removal.0).await {
+                kept.push(removal);
+            }
+        }
+        kept
+    }
+
     /// The sets of suspects that are removed as one. A long series of equal faults is one set, unless its harm comes from one half.
-    fn units<'s>(&self, suspects: &'s [Suspect]) -> Option<Vec<Unit<'s>>> {
+    async fn units<'s>(&self, suspects: &'s [Suspect]) -> Option<Vec<Unit<'s>>> {
         let mut units: Vec<Unit<'s>> = Vec::new();
         for (index, suspect) in suspects.iter().enumerate() {
             let series: Vec<_> = suspects.iter().filter(|other| other.equals(suspect)).collect();
             let is_first = !suspects[..index].iter().any(|other| other.equals(suspect));
-            if is_first && series.len() > MAX_UNGROUPED && self.is_even(&series)? {
+            if is_first && series.len() > MAX_UNGROUPED && self.is_even(&series).await? {
                 units.push(series);
             } else if !units.iter().any(|unit| unit.len() > 1 && unit[0].equals(suspect)) {
                 units.push(vec![suspect]);
@@ -141,17 +157,20 @@ impl TriggerSearch<'_> {
     }
 
     /// True if both halves of a series do harm, or neither does.
-    fn is_even(&self, series: &[&Suspect]) -> Option<bool> {
-        let without_all = self.run_without(series, self.seed)?;
-        let (left, right) = series.split_at(series.len() / 2);
-        let suffices = |half: &[&Suspect]| {
-            Some(self.is_as_good(&self.run_without(half, self.seed)?, &without_all, 2))
-        };
-        Some(!(self.helps(&without_all) && (suffices(left)? || suffices(right)?)))
+    async fn is_even(&self, series: &[&Suspect]) -> Option<bool> {
+        let without_all = self.run_without(series, self.seed).await?;
+        if self.helps(&without_all) {
+            for half in <[_; 2]>::from(series.split_at(series.len() / 2)) {
+                if self.is_as_good(&self.run_without(half, self.seed).await?, &without_all, 2) {
+                    return Some(false);
+                }
+            }
+        }
+        Some(true)
     }
 
     /// Narrows a removal to the members of each series that do harm; `None` unless the reruns show that some do none.
-    fn without_harmless_members<'s>(
+    async fn without_harmless_members<'s>(
         &self,
         (removed, best): &Removal<'s>,
         units: &[Unit<'s>],
@@ -170,7 +189,7 @@ impl TriggerSearch<'_> {
                 untested.retain(is_elsewhere);
                 let mut others = removed.clone();
                 others.retain(is_elsewhere);
-                let rerun = self.run_without(&others, self.seed)?;
+                let rerun = self.run_without(&others, self.seed).await?;
                 let [gain, best_gain] = [&rerun, best].map(|run| additive.gain(run, self.summary));
                 if self.helps(&rerun)
                     && gain.zip(best_gain).is_none_or(|(gain, best)| gain >= min_ratio * best)
@@ -183,23 +202,28 @@ impl TriggerSearch<'_> {
             return None;
         }
         // Faults that are harmless alone may do harm together, or on another seed.
-        let rerun = self.run_without(&harmful, self.seed)?;
-        (self.is_as_good(&rerun, best, removed.len()) && self.is_reproducible(&harmful))
+        let rerun = self.run_without(&harmful, self.seed).await?;
+        (self.is_as_good(&rerun, best, removed.len()) && self.is_reproducible(&harmful).await)
             .then_some((harmful, rerun))
     }
 
     /// Adds each unit whose removal alone helps.
-    fn remove_singly<'s>(&self, group: &[Unit<'s>], found: &mut Vec<Removal<'s>>) -> Option<()> {
+    async fn remove_singly<'s>(
+        &self,
+        group: &[Unit<'s>],
+        found: &mut Vec<Removal<'s>>,
+    ) -> Option<()> {
         if group.len() > MAX_UNGROUPED {
-            if self.helps(&self.run_without(&group.concat(), self.seed)?) {
+            if self.helps(&self.run_without(&group.concat(), self.seed).await?) {
                 let (left, right) = group.split_at(group.len() / 2);
-                self.remove_singly(left, found)?;
-                self.remove_singly(right, found)?;
+                for half in [left, right] {
+                    Box::pin(self.remove_singly(half, found)).await?;
+                }
             }
             return Some(());
         }
         for unit in group {
-            let rerun = self.run_without(unit, self.seed)?;
+            let rerun = self.run_without(unit, self.seed).await?;
             found.extend(self.helps(&rerun).then(|| (unit.clone(), rerun)));
         }
         Some(())
@@ -213,13 +237,13 @@ impl TriggerSearch<'_> {
     }
 
     /// The one removal of every unit that has a share in the harm, including those of `known`. There is none if removing all units does not help.
-    fn remove_jointly<'s>(
+    async fn remove_jointly<'s>(
         &self,
         units: &[Unit<'s>],
         known: &[Removal<'s>],
     ) -> Option<Vec<Removal<'s>>> {
         let mut removed = units.to_vec();
-        let mut result = self.run_without(&removed.concat(), self.seed)?;
+        let mut result = self.run_without(&removed.concat(), self.seed).await?;
         if !self.helps(&result) {
             return Some(Vec::new());
         }
@@ -229,7 +253,7 @@ impl TriggerSearch<'_> {
             if fewer.is_empty() {
                 break;
             }
-            let rerun = self.run_without(&fewer.concat(), self.seed)?;
+            let rerun = self.run_without(&fewer.concat(), self.seed).await?;
             if self.is_as_good(&rerun, &result, units.len()) {
                 removed = fewer;
                 result = rerun;
@@ -248,24 +272,38 @@ impl TriggerSearch<'_> {
     /// False if the check also fails on other seeds, and the removal helps on none of them.
     ///
     /// Any change shifts the timing of a run, and so can remove a rare violation by chance.
-    fn is_reproducible(&self, removed: &[&Suspect]) -> bool {
-        let helps_on_seed = |offset| {
-            let seed = self.seed.wrapping_add(offset);
-            let before = (self.rerun)(self.document, seed)
-                .filter(|run| self.check.outcome(run) == Some(CheckOutcome::No))?;
-            Some(self.check.is_clearly_better(&self.run_without(removed, seed)?, &before))
-        };
-        let mut results = (1..=CONFIRMATION_SEEDS).filter_map(helps_on_seed).peekable();
-        results.peek().is_none() || results.any(|helps| helps)
+    async fn is_reproducible(&self, removed: &[&Suspect]) -> bool {
+        let mut fails_elsewhere = false;
+        for seed in (1..=CONFIRMATION_SEEDS).map(|offset| self.seed.wrapping_add(offset)) {
+            let before = self.rerun(self.document, seed).await;
+            if let Some(before) =
+                before.filter(|it| self.check.outcome(it) == Some(CheckOutcome::No))
+                && let Some(after) = self.run_without(removed, seed).await
+            {
+                if self.check.is_clearly_better(&after, &before) {
+                    return true;
+                }
+                fails_elsewhere = true;
+            }
+        }
+        !fails_elsewhere
     }
 
     fn helps(&self, rerun: &Summary) -> bool {
         self.check.is_clearly_better(rerun, self.summary)
     }
 
-    fn run_without(&self, removed: &[&Suspect], seed: u32) -> Option<Summary> {
+    async fn run_without(&self, removed: &[&Suspect], seed: u32) -> Option<Summary> {
         let removals = removed.iter().map(|suspect| &suspect.removal);
-        (self.rerun)(&with_settings(self.document, removals).ok()?, seed)
+        self.rerun(&with_settings(self.document, removals).ok()?, seed).await
+    }
+
+    /// `None` if the design is invalid, or the budget is spent.
+    async fn rerun(&self, document: &Document, seed: u32) -> Option<Summary> {
+        let reruns = self.reruns;
+        (reruns.can_afford(1, BUDGET_RATIO) || reruns.simulator.has_run(document, seed))
+            .then_some(())?;
+        Some(Summary::clone(&reruns.run(document, seed).await?.runs[0]))
     }
 
     fn describe(&self, (removed, rerun): &Removal<'_>) -> Sentence {

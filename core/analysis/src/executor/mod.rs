@@ -1,34 +1,41 @@
-//! How a caller executes independent runs. No result depends on it.
+//! How an analysis gets its runs. It is an `async fn` that awaits batches of [`Job`]s from an [`Executor`], and no result depends on which.
+//!
+//! | caller | executes a batch | drives the analysis |
+//! |---|---|---|
+//! | the command line | on all threads, before it returns | [`block_on`] |
+//! | the page's search for a fix | on a pool of workers, each with a [`Workbench`] | [`poll`], on each message |
+//! | the page's session | in [`Slices`], so that a drag can preempt it | [`Task`] |
 
+mod job;
+mod slices;
+
+use std::future::{poll_fn, ready};
+use std::pin::{Pin, pin};
 use std::sync::OnceLock;
+use std::task::{Context, Poll, Waker};
 
-use netsplit_base::summary::Summary;
-use serde::Serialize;
-use serde::de::DeserializeOwned;
+pub(crate) use job::Work;
+pub use job::{Job, JobRequest, Outcome, Workbench};
+pub use slices::{Slices, Task};
 
-use crate::guidance::Job;
+/// The outcomes of some jobs, in their order.
+pub type Batch<'a> = Pin<Box<dyn Future<Output = Vec<Outcome>> + 'a>>;
 
-/// Executes independent tasks. By default it does so in turn, on the calling thread.
+/// Executes independent jobs. By default it does so in turn, on the calling thread.
 pub trait Executor {
-    /// The number of tasks that run at once.
+    /// The number of jobs that run at once.
     fn thread_count(&self) -> usize {
         1
     }
 
-    /// Calls `task` with each index below `count`, on any threads.
+    /// Calls `task` with each index below `count`, on any threads that share memory.
     fn for_each(&self, count: usize, task: &(dyn Fn(usize) + Sync)) {
         (0..count).for_each(task);
     }
 
-    /// For workers without shared memory, which all execute the same search: each calls `task` for some indices below `count`, and receives the
-    /// results of all, in order. `None` if no worker shares these tasks.
-    fn all_gather(&self, _count: usize, _task: &dyn Fn(usize) -> Vec<u8>) -> Option<Vec<Vec<u8>>> {
-        None
-    }
-
-    /// Calls [`Job::run`] on each job, and returns the summaries in the same order.
-    fn run_jobs(&self, jobs: &[Job]) -> Vec<Summary> {
-        Job::run_all(jobs, self)
+    /// Runs the jobs.
+    fn execute<'a>(&'a self, jobs: &'a [&'a dyn Job]) -> Batch<'a> {
+        Box::pin(ready(map(self, jobs.len(), &|index| jobs[index].run())))
     }
 }
 
@@ -37,28 +44,21 @@ pub struct Serial;
 
 impl Executor for Serial {}
 
-/// A function stands for [`Executor::run_jobs`].
-impl<F: Fn(&[Job]) -> Vec<Summary>> Executor for F {
-    fn run_jobs(&self, jobs: &[Job]) -> Vec<Summary> {
-        self(jobs)
+/// A function stands for [`Job::run`].
+impl<F: Fn(&dyn Job) -> Outcome> Executor for F {
+    fn execute<'a>(&'a self, jobs: &'a [&'a dyn Job]) -> Batch<'a> {
+        Box::pin(ready(jobs.iter().map(|job| self(*job)).collect()))
     }
 }
 
-/// The results of `task` for each index below `count`, in order.
-pub fn map<T: Send + Sync + Serialize + DeserializeOwned>(
-    executor: &(impl Executor + ?Sized),
-    count: usize,
-    task: &(dyn Fn(usize) -> T + Sync),
-) -> Vec<T> {
-    let encode = |index| postcard::to_vec(&task(index)).unwrap_or_default();
-    let decode = |bytes: &Vec<u8>| postcard::from_bytes(bytes).ok();
-    let gathered = executor.all_gather(count, &encode);
-    let gathered = gathered.and_then(|results| results.iter().map(decode).collect());
-    gathered.unwrap_or_else(|| map_in_memory(executor, count, task))
+/// The outcomes of `jobs`, in order.
+pub(crate) async fn execute(executor: &dyn Executor, jobs: &[impl Job]) -> Vec<Outcome> {
+    let jobs: Vec<_> = jobs.iter().map(|job| job as &dyn Job).collect();
+    executor.execute(&jobs).await
 }
 
-/// Like [`map`], for results that cannot leave a worker.
-pub(crate) fn map_in_memory<T: Send + Sync>(
+/// The results of `task` for each index below `count`, in order. They never leave this process or worker.
+pub fn map<T: Send + Sync>(
     executor: &(impl Executor + ?Sized),
     count: usize,
     task: &(dyn Fn(usize) -> T + Sync),
@@ -66,4 +66,32 @@ pub(crate) fn map_in_memory<T: Send + Sync>(
     let slots: Vec<OnceLock<T>> = (0..count).map(|_| OnceLock::new()).collect();
     executor.for_each(count, &|index| drop(slots[index].set(task(index))));
     slots.into_iter().filter_map(OnceLock::into_inner).collect()
+}
+
+/// Continues an analysis until it yields, and returns its result if it has ended.
+pub fn poll<T>(analysis: Pin<&mut (impl Future<Output = T> + ?Sized)>) -> Option<T> {
+    match analysis.poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(result) => Some(result),
+        Poll::Pending => None,
+    }
+}
+
+/// Completes an analysis whose executor waits for no other worker.
+pub fn block_on<T>(analysis: impl Future<Output = T>) -> T {
+    let mut analysis = pin!(analysis);
+    loop {
+        if let Some(result) = poll(analysis.as_mut()) {
+            return result;
+        }
+    }
+}
+
+/// Returns to the caller of [`poll`] once.
+pub fn yield_now() -> impl Future<Output = ()> {
+    let mut has_yielded = false;
+    poll_fn(
+        move |_| {
+            if std::mem::replace(&mut has_yielded, true) { Poll::Ready(()) } else { Poll::Pending }
+        },
+    )
 }

@@ -23,6 +23,7 @@ use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_scenario::assumptions::{custom_document, is_cost};
 use netsplit_scenario::cause::Harm;
 use netsplit_scenario::evaluation::accounting::is_accounting;
+use netsplit_scenario::evaluation::recordings::Effort;
 use netsplit_scenario::evaluation::{self, confidence};
 use netsplit_scenario::results::Declaration;
 use netsplit_scenario::runner::{self, Run, measured_objective, objective_of};
@@ -87,6 +88,8 @@ pub struct SeedCheck {
     /// The number of further seeds that have been tried, and their limit.
     tried: u32,
     max_tries: u32,
+    /// The events of those seeds.
+    events: u64,
     questions: Vec<Question>,
     /// The guarantees among the verdicts that have held so far. Those that are no SLO are checked on the seeds that an SLO needs.
     kept: Vec<Verdict>,
@@ -115,6 +118,7 @@ impl SeedCheck {
             first_seed: seed,
             sample_interval: None,
             tried: 0,
+            events: 0,
             max_tries: further_seeds_of(seeds, summary.events),
             questions,
             kept,
@@ -147,8 +151,14 @@ impl SeedCheck {
             return Progress::Ended;
         }
         self.tried += 1;
+        self.events += recording.events;
         self.read(&recording, seed);
         if self.needs_seed() { Progress::Running } else { Progress::Ended }
+    }
+
+    /// The simulations so far.
+    pub(crate) fn effort(&self) -> Effort {
+        Effort { simulations: self.tried.into(), events: self.events }
     }
 
     /// The findings of the seeds so far. Before the first, every pass is pending.

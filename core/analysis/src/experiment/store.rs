@@ -20,10 +20,10 @@ use netsplit_replay::figures::Figure;
 use netsplit_replay::figures::cursor::Query;
 use netsplit_replay::replay::{Replay, narration};
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
-use netsplit_scenario::evaluation::harm_list::{HarmList, Work};
+use netsplit_scenario::evaluation::harm_list::Work;
 use netsplit_scenario::evaluation::incident::is_incident_metric;
-use netsplit_scenario::evaluation::recordings::Recordings;
-use netsplit_scenario::runner::{evaluate, evaluate_trial};
+use netsplit_scenario::evaluation::recordings::{Effort, Recordings};
+use netsplit_scenario::runner::evaluate;
 use netsplit_scenario::scenario::built_in::is_lab;
 use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::scenario::{Document, POSITIONS};
@@ -32,9 +32,10 @@ use serde::{Deserialize, Serialize};
 use super::other_seeds::SeedFindings;
 use super::seeds::{Design, RunResults};
 use crate::diagnosis::cause::change::{Profile, Profiler};
-use crate::diagnosis::review::{Rerun, Review};
+use crate::diagnosis::review::Review;
 use crate::diagnosis::sliced::RunDiagnosis;
-use crate::guidance::simulator::{Run as MeasuredRun, without_series};
+use crate::guidance::RunOutcome;
+use crate::guidance::simulator::Run as MeasuredRun;
 use crate::views::Viewer;
 
 /// Estimated bytes of a run's metrics, verdicts and figure.
@@ -177,7 +178,7 @@ pub struct StoredRun {
     /// The result of the last [`Self::draw`].
     pub picture: Option<Picture>,
     /// See [`Detail::Harms`].
-    pub(crate) rerun: Option<Arc<Rerun>>,
+    pub(crate) outcome: Option<Box<RunOutcome>>,
     /// The results that advice and the search for a fix compare.
     measured: Option<Arc<MeasuredRun>>,
 }
@@ -186,7 +187,7 @@ impl StoredRun {
     fn has(&self, detail: Detail) -> bool {
         match detail {
             Detail::Answers => self.answers.is_some(),
-            Detail::Harms => self.rerun.is_some(),
+            Detail::Harms => self.outcome.is_some(),
             Detail::Summary => self.summary.is_some(),
             Detail::Recording => self.summary.is_some() && self.recorded.is_some(),
             Detail::Profile => {
@@ -210,7 +211,7 @@ impl StoredRun {
     }
 
     fn result_bytes(&self) -> usize {
-        let flows = self.rerun.iter().flat_map(|rerun| rerun.harms.flows.values());
+        let flows = self.outcome.iter().flat_map(|outcome| outcome.harms().flows.values());
         let work_bytes = flows.map(|flow| flow.work.len()).sum::<usize>() * size_of::<Work>();
         let Some(summary) = &self.summary else {
             return RESULT_BYTES + work_bytes;
@@ -250,7 +251,6 @@ pub struct RunStore {
     task: Option<Task>,
     pinned: Option<RunKey>,
     skips_incidents: bool,
-    simulation_count: u32,
     pub(crate) recordings: Recordings,
 }
 
@@ -419,14 +419,9 @@ impl RunStore {
         self.task = None;
     }
 
-    /// The number of simulations that the store has started. Evaluation and the request figure may repeat a run on their own.
-    pub fn simulation_count(&self) -> u32 {
-        self.simulation_count
-    }
-
-    /// Counts a traced rerun that a job simulates for this store.
-    pub(crate) fn count_simulation(&mut self) {
-        self.simulation_count += 1;
+    /// The simulations so far, with those of its analyses and evaluations. The request figure may repeat a run on its own.
+    pub fn effort(&self) -> Effort {
+        self.recordings.effort()
     }
 
     fn find(&self, key: &RunKey) -> Option<&StoredRun> {
@@ -462,7 +457,9 @@ impl RunStore {
                 Stage::Simulate(Box::new(Simulation::at_level(plan, Seed(seed.into()), level)))
             }
         };
-        self.simulation_count += u32::from(!matches!(stage, Stage::Evaluate(_)));
+        if !matches!(stage, Stage::Evaluate(_)) {
+            self.recordings.count(Effort::STARTED);
+        }
         Task { run: run.clone(), is_traced, events: 0, stage }
     }
 
@@ -474,7 +471,8 @@ impl RunStore {
                 Progress::Running => Stage::Simulate(simulation),
                 Progress::Ended => {
                     let (PlannedRun { key, plan }, recording) =
-                        (&task.run, simulation.finish().into());
+                        (&task.run, Arc::new(simulation.finish()));
+                    self.recordings.count(Effort { simulations: 0, events: recording.events });
                     if detail == Detail::Harms && !task.is_traced && key.stopped_after.is_none() {
                         self.recordings.insert(plan, key.seed, &recording);
                     }
@@ -519,8 +517,7 @@ impl RunStore {
         }
         let stored = self.entry(&run.key);
         if detail == Detail::Harms {
-            let (summary, harms) = (without_series(evaluate_trial(&facts)), HarmList::of(&facts));
-            stored.rerun = Some(Arc::new(Rerun { summary, harms }));
+            stored.outcome = Some(RunOutcome::of_trial(&facts).into());
         }
         if !needs_summary {
             stored.answers.get_or_insert_with(|| Arc::new(Design::evaluate_facts(&facts, None)));
@@ -550,7 +547,7 @@ impl RunStore {
         );
         self.runs.retain(|(_, run)| {
             run.answers.is_some()
-                || run.rerun.is_some()
+                || run.outcome.is_some()
                 || run.measured.is_some()
                 || run.recorded.is_some()
         });

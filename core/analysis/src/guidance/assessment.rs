@@ -107,10 +107,14 @@ impl Assessment {
 ///
 /// # Errors
 /// Every validation error in the scenario.
-pub fn ranked(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Assessment>, Issues> {
-    let advice = advisor::advise(document)?;
-    let assessments = advice.iter().map(|advice| assess(document, advice, simulator));
-    let mut assessments: Vec<_> = assessments.collect();
+pub async fn ranked(
+    document: &Document,
+    simulator: &Simulator<'_>,
+) -> Result<Vec<Assessment>, Issues> {
+    let mut assessments = Vec::new();
+    for advice in advisor::advise(document)? {
+        assessments.push(assess(document, &advice, simulator).await);
+    }
     assessments.sort_by(Assessment::order);
     Ok(assessments)
 }
@@ -119,12 +123,12 @@ pub fn ranked(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Asse
 ///
 /// If the fix is not safe ([`Rating::is_safe`]) but a milder alternative is, returns the assessment of that alternative. It advises against a
 /// fix only if all its usual forms are harmful.
-pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -> Assessment {
+pub async fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -> Assessment {
     if simulator.seeds() == 0 {
         return Assessment::unmeasured(advice);
     }
-    let assess_fix = |advice: &Advice| {
-        measure_fix(document, advice, simulator).unwrap_or_else(|issues| {
+    let assess_fix = async |advice: &Advice| {
+        Box::pin(measure_fix(document, advice, simulator)).await.unwrap_or_else(|issues| {
             let reason = issues.0.first().map_or_default(ToString::to_string);
             Assessment::new(
                 advice,
@@ -132,12 +136,13 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
             )
         })
     };
-    let default_fix = assess_fix(advice);
+    let default_fix = assess_fix(advice).await;
     if default_fix.rating.is_safe() {
         return default_fix;
     }
     let mut best = default_fix;
-    for alternative in advice.milder_alternatives().map(|advice| assess_fix(&advice)) {
+    for milder in advice.milder_alternatives() {
+        let alternative = assess_fix(&milder).await;
         if alternative.rating.is_safe() {
             return alternative;
         }
@@ -148,22 +153,24 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
     best
 }
 
-fn measure_fix(
+async fn measure_fix(
     document: &Document,
     advice: &Advice,
     simulator: &Simulator<'_>,
 ) -> Result<Assessment, Issues> {
     let as_written = FixTrial::for_advice(document, advice)?;
     let with_fault = as_written.with_fault(advice);
-    let mut assessment = run_trial(as_written, advice, simulator)?;
+    let mut assessment = run_trial(as_written, advice, simulator).await?;
     let Some(with_fault) = with_fault.filter(|_| assessment.rating == Rating::Neutral) else {
         return Ok(assessment);
     };
-    let mut under_fault = run_trial(with_fault, advice, simulator)?;
+    let mut under_fault = run_trial(with_fault, advice, simulator).await?;
     // Many fixes are meant to shed load during a fault, so the table of weak points decides whether a net regression counts.
-    let is_trade = under_fault.rating == Rating::Harmful && {
-        let (key, fixed) = (advice.exposing_cell.as_ref(), advice.mend(document)?);
-        key.and_then(|key| worsens_cell([document, &fixed], key, simulator)) == Some(false)
+    let is_trade = match &advice.exposing_cell {
+        Some(key) if under_fault.rating == Rating::Harmful => {
+            worsens_cell([document, &advice.mend(document)?], key, simulator).await == Some(false)
+        }
+        _ => false,
     };
     if is_trade {
         under_fault.benefit = 0.0;
@@ -182,16 +189,16 @@ fn measure_fix(
     Ok(assessment)
 }
 
-fn run_trial(
+async fn run_trial(
     trial: FixTrial,
     advice: &Advice,
     simulator: &Simulator<'_>,
 ) -> Result<Assessment, Issues> {
-    let before = simulator.run_all_seeds(&trial.scenarios[0])?;
+    let before = simulator.run_all_seeds(&trial.scenarios[0]).await?;
     if before.is_truncated() {
         return Ok(Assessment::new(advice, &MeasuredEffect::from_samples(&before, &before, &[])));
     }
-    let after = simulator.run_all_seeds(&trial.scenarios[1])?;
+    let after = simulator.run_all_seeds(&trial.scenarios[1]).await?;
     let effect = MeasuredEffect::from_samples(&before, &after, advice.key_metrics);
     let mut assessment = Assessment::new(advice, &effect);
     if !after.is_truncated() {

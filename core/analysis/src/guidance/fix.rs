@@ -36,7 +36,7 @@ pub struct FixReport {
 ///
 /// # Errors
 /// Every validation error in the scenario.
-pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<FixReport, Issues> {
+pub async fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<FixReport, Issues> {
     let mut fix_result = FixReport {
         document: original.clone(),
         applied: Vec::new(),
@@ -46,7 +46,7 @@ pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<FixReport, 
     for _ in 0..MAX_PASSES {
         let count_before = fix_result.applied.len();
         fix_result.skipped.clear();
-        fix_result.apply_failure_fix(original, simulator)?;
+        fix_result.apply_failure_fix(original, simulator).await?;
         if fix_result.applied.len() == count_before {
             break;
         }
@@ -56,14 +56,14 @@ pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<FixReport, 
     for _ in 0..MAX_PASSES {
         let count_before = fix_result.applied.len();
         fix_result.skipped.clear();
-        fix_result.apply_advice(original, simulator)?;
+        fix_result.apply_advice(original, simulator).await?;
         if fix_result.applied.len() == count_before {
             break;
         }
     }
     if fix_result.applied.len() > count_before_advice {
         // Drop the failures that the advice has fixed. Safe advice cannot have caused new failures.
-        let sample = simulator.run_all_seeds(&fix_result.document)?;
+        let sample = simulator.run_all_seeds(&fix_result.document).await?;
         fix_result.failures.retain(|failure| !failure.is_passed_by(&sample));
     }
     let still_fails = |cure: &Assessment| {
@@ -76,17 +76,17 @@ pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<FixReport, 
 
 impl FixReport {
     /// Applies the first safe fix for a failed check.
-    fn apply_failure_fix(
+    async fn apply_failure_fix(
         &mut self,
         original: &Document,
         simulator: &Simulator<'_>,
     ) -> Result<(), Issues> {
-        self.failures = diagnose(&self.document, simulator)?;
+        self.failures = diagnose(&self.document, simulator).await?;
         let fixes = self.failures.iter().filter_map(|failure| failure.cure.clone());
         for cure in fixes.collect::<Vec<_>>() {
             let is_same_fix = |other: &Assessment| other.advice.fix == cure.advice.fix;
             if !self.skipped.iter().any(is_same_fix)
-                && self.apply_if_safe(cure, original, simulator)?
+                && self.apply_if_safe(cure, original, simulator).await?
             {
                 break;
             }
@@ -95,13 +95,13 @@ impl FixReport {
     }
 
     /// Makes one pass over the advice, applying the safe fixes in order of measured benefit.
-    fn apply_advice(
+    async fn apply_advice(
         &mut self,
         original: &Document,
         simulator: &Simulator<'_>,
     ) -> Result<(), Issues> {
         let count_before = self.applied.len();
-        for mut assessment in ranked(&self.document, simulator)? {
+        for mut assessment in ranked(&self.document, simulator).await? {
             if self.applied.len() > count_before {
                 let Advice { rule, path, .. } = &assessment.advice;
                 let mut current_advice = advisor::advise(&self.document)?.into_iter();
@@ -110,15 +110,15 @@ impl FixReport {
                 else {
                     continue;
                 };
-                assessment = assess(&self.document, &advice, simulator);
+                assessment = assess(&self.document, &advice, simulator).await;
             }
-            self.apply_if_safe(assessment, original, simulator)?;
+            self.apply_if_safe(assessment, original, simulator).await?;
         }
         Ok(())
     }
 
     /// Applies a change if it is safe. Returns true if it was applied.
-    fn apply_if_safe(
+    async fn apply_if_safe(
         &mut self,
         change: Assessment,
         original: &Document,
@@ -130,8 +130,8 @@ impl FixReport {
         }
         let new_document = change.advice.mend(&self.document)?;
         let effect = MeasuredEffect::from_samples(
-            &simulator.run_all_seeds(original)?,
-            &simulator.run_all_seeds(&new_document)?,
+            &simulator.run_all_seeds(original).await?,
+            &simulator.run_all_seeds(&new_document).await?,
             &[],
         );
         let mut cumulative_assessment = Assessment::new(&change.advice, &effect);

@@ -12,6 +12,7 @@ pub mod guide;
 mod measurements;
 mod needs;
 pub(crate) mod regressions;
+pub(crate) mod run_job;
 pub(crate) mod simulator;
 
 pub use crate::diagnosis::failure::{Failure, diagnose};
@@ -19,4 +20,5 @@ pub use assessment::{Assessment, Rating, assess, ranked};
 pub use design::design;
 pub use difference::{Difference, FixTrial, affordable_seeds};
 pub use fix::{FixReport, fix};
-pub use simulator::{Job, Simulator};
+pub use run_job::{RunJob, RunOutcome};
+pub use simulator::Simulator;

@@ -1,24 +1,21 @@
 //! Runs scenarios for a diagnosis or for lint. Every design uses the same seeds, and a [`RunStore`] keeps the results.
 
 use std::cell::{Cell, RefCell};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use netsplit_base::caveat::CaveatCode;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
 use netsplit_scenario::evaluation::harm_list::HarmList;
 use netsplit_scenario::evaluation::recordings::Recordings;
-use netsplit_scenario::runner::evaluate_trial;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::settings::{Role, Setting};
 use netsplit_scenario::scenario::value_at;
 
 use super::measurements::Measurements;
-use crate::executor::{Executor, map};
-use crate::experiment;
+use super::run_job::{RunJob, RunOutcome};
+use crate::executor::{Executor, Outcome, execute};
 use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{PlannedRun, RunKey, RunStore};
 use crate::judge::{Judgement, Periods, judge, readings};
@@ -28,18 +25,8 @@ use netsplit_scenario::runner;
 const PLANNING_EVENTS: u64 = 1000;
 
 /// The price of planning a run, in events.
-pub(crate) fn planning_events(key: &RunKey) -> u64 {
+fn planning_events(key: &RunKey) -> u64 {
     PLANNING_EVENTS + key.scenario.json.len() as u64
-}
-
-/// A simulation run to execute: a compiled scenario and a seed.
-#[derive(Clone)]
-pub struct Job {
-    plan: Arc<Plan>,
-    seed: u32,
-    recordings: Recordings,
-    /// Filled in by [`Job::run`]. It is shared because the caller-supplied runner returns only the summary.
-    measurements: Arc<OnceLock<Arc<Measurements>>>,
 }
 
 /// The result of a job.
@@ -61,7 +48,7 @@ impl std::ops::Deref for Run {
 }
 
 impl Run {
-    fn new(plan: &Arc<Plan>, summary: Summary, seed: u32, measurements: Arc<Measurements>) -> Self {
+    fn new(plan: &Arc<Plan>, seed: u32, RunOutcome { summary, measurements }: RunOutcome) -> Self {
         let slo_indices = 0..summary.objectives.len();
         Self {
             unconfirmed_slos: slo_indices
@@ -69,7 +56,7 @@ impl Run {
                     summary.has_warning(&summary.objectives[*index].want, CaveatCode::Assumption)
                 })
                 .collect(),
-            summary: without_series(summary),
+            summary,
             plan: Arc::clone(plan),
             seed,
             measurements,
@@ -84,7 +71,8 @@ impl Run {
     /// This run as one of `plan`, if no difference between the designs could act in it.
     fn reused_for(&self, plan: &Arc<Plan>) -> Option<Self> {
         self.measurements.activity.is_unaffected(&self.plan, plan).then(|| {
-            Self::new(plan, self.summary.clone(), self.seed, Arc::clone(&self.measurements))
+            let (summary, measurements) = (self.summary.clone(), Arc::clone(&self.measurements));
+            Self::new(plan, self.seed, RunOutcome { summary, measurements })
         })
     }
 
@@ -100,42 +88,6 @@ impl Run {
     /// The value of a metric, or 0 if it has none.
     pub(crate) fn metric_or_zero(&self, id: &str) -> f64 {
         self.metric(id).and_then(|metric| metric.value).unwrap_or(0.0)
-    }
-}
-
-impl Job {
-    /// The compiled scenario that this job simulates.
-    pub fn plan(&self) -> &Plan {
-        &self.plan
-    }
-
-    /// Runs the simulation on the current thread, and returns its results.
-    pub fn run(&self) -> Summary {
-        let recording = self.recordings.record(&self.plan, self.seed);
-        let facts = EvaluationContext::new(&self.plan, &recording);
-        self.recordings.offer_to(&facts);
-        skip_fault_free_run(&facts);
-        let summary = evaluate_trial(&facts);
-        self.measurements.get_or_init(|| Arc::new(Measurements::of(&facts)));
-        summary
-    }
-
-    /// Runs jobs, possibly in other workers.
-    pub(crate) fn run_all(jobs: &[Self], executor: &(impl Executor + ?Sized)) -> Vec<Summary> {
-        let run = |index: usize| (jobs[index].run(), jobs[index].measurements.get().cloned());
-        let keep = |(job, (summary, measurements)): (&Self, (Summary, Option<_>))| {
-            job.measurements.get_or_init(|| measurements.unwrap_or_default());
-            summary
-        };
-        jobs.iter().zip(map(executor, jobs.len(), &run)).map(keep).collect()
-    }
-
-    /// Like [`Self::run`], but also diagnoses the run, so that its caveats include those about unset defaults.
-    pub fn run_diagnosed(&self) -> Summary {
-        let run = experiment::diagnosis::diagnosed_run(&self.plan, self.seed);
-        let facts = EvaluationContext::new(&run.plan, &run.recording);
-        self.measurements.get_or_init(|| Arc::new(Measurements::of(&facts)));
-        run.summary
     }
 }
 
@@ -224,20 +176,33 @@ impl<'a> Simulator<'a> {
     }
 
     /// Runs a design on all seeds.
-    pub(crate) fn run_all_seeds(&self, document: &Document) -> Result<Sample, Issues> {
+    pub(crate) async fn run_all_seeds(&self, document: &Document) -> Result<Sample, Issues> {
         let first = self.plan(document, self.first_seed)?;
         let runs: Vec<_> = (0..self.seeds)
             .map(|offset| first.with_seed(self.first_seed.wrapping_add(offset)))
             .collect();
-        Ok(Sample { document: document.clone(), plan: first.plan, runs: self.complete(&runs) })
+        Ok(Sample {
+            document: document.clone(),
+            plan: first.plan,
+            runs: self.complete(&runs).await,
+        })
+    }
+
+    /// Runs a design on one seed; `None` if it is invalid.
+    pub(crate) async fn run(&self, document: &Document, seed: u32) -> Option<Sample> {
+        self.run_on_seed(std::slice::from_ref(document), seed).await.pop()?
     }
 
     /// Runs designs on one seed; `None` for each design that is invalid.
-    pub(crate) fn run_on_seed(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
+    pub(crate) async fn run_on_seed(
+        &self,
+        documents: &[Document],
+        seed: u32,
+    ) -> Vec<Option<Sample>> {
         let planned: Vec<_> =
             documents.iter().map(|document| self.plan(document, seed).ok()).collect();
         let valid: Vec<_> = planned.iter().flatten().cloned().collect();
-        let mut runs = self.complete(&valid).into_iter();
+        let mut runs = self.complete(&valid).await.into_iter();
         let sample = |(document, planned): (&Document, Option<PlannedRun>)| {
             Some(Sample {
                 plan: planned?.plan,
@@ -249,7 +214,7 @@ impl<'a> Simulator<'a> {
     }
 
     /// Simulates the first of `designs` together with those that may be needed next, one for each thread. It changes no result and no budget.
-    pub(crate) fn prefetch(&self, designs: &mut dyn Iterator<Item = Document>, seed: u32) {
+    pub(crate) async fn prefetch(&self, designs: &mut dyn Iterator<Item = Document>, seed: u32) {
         let thread_count = self.executor.thread_count();
         if thread_count < 2 {
             return;
@@ -270,7 +235,7 @@ impl<'a> Simulator<'a> {
                 break;
             }
         }
-        let runs = self.simulate(&planned.iter().collect::<Vec<_>>());
+        let runs = self.simulate(&planned.iter().collect::<Vec<_>>()).await;
         self.prefetched.replace(planned.into_iter().map(|run| run.key).zip(runs).collect());
     }
 
@@ -308,7 +273,7 @@ impl<'a> Simulator<'a> {
     }
 
     /// Takes each run from the store, or else simulates it.
-    fn complete(&self, planned: &[PlannedRun]) -> Vec<Arc<Run>> {
+    async fn complete(&self, planned: &[PlannedRun]) -> Vec<Arc<Run>> {
         let stored = |run: &PlannedRun| {
             let exact = self.store.borrow_mut().measured(&run.key);
             exact.or_else(|| Some(self.add(run, self.equivalent(run)?)))
@@ -319,7 +284,7 @@ impl<'a> Simulator<'a> {
             .zip(&stored)
             .filter(|(planned, run)| run.is_none() && self.prefetched(&planned.key).is_none());
         let missing: Vec<_> = missing.map(|(planned, _)| planned).collect();
-        let mut simulated = self.simulate(&missing).into_iter();
+        let mut simulated = self.simulate(&missing).await.into_iter();
         let mut add = |planned: &PlannedRun| {
             let run = self.prefetched(&planned.key).or_else(|| simulated.next())?;
             Some(self.add(planned, run))
@@ -328,19 +293,15 @@ impl<'a> Simulator<'a> {
         runs.filter_map(|(planned, run)| run.or_else(|| add(planned))).collect()
     }
 
-    fn simulate(&self, planned: &[&PlannedRun]) -> Vec<Arc<Run>> {
-        let to_job = |run: &&PlannedRun| Job {
-            plan: Arc::clone(&run.plan),
-            seed: run.key.seed,
-            recordings: self.recordings(),
-            measurements: Arc::default(),
-        };
+    async fn simulate(&self, planned: &[&PlannedRun]) -> Vec<Arc<Run>> {
+        let to_job =
+            |run: &&PlannedRun| RunJob { run: (*run).clone(), recordings: self.recordings() };
         let jobs: Vec<_> = planned.iter().map(to_job).collect();
-        let to_run = |(job, summary): (&Job, Summary)| {
-            let measurements = job.measurements.get().cloned().unwrap_or_default();
-            Arc::new(Run::new(&job.plan, summary, job.seed, measurements))
+        let to_run = |(run, outcome): (&&PlannedRun, Outcome)| {
+            let Outcome::Run(outcome) = outcome else { return None };
+            Some(Arc::new(Run::new(&run.plan, run.key.seed, *outcome)))
         };
-        jobs.iter().zip(self.executor.run_jobs(&jobs)).map(to_run).collect()
+        planned.iter().zip(execute(self.executor, &jobs).await).filter_map(to_run).collect()
     }
 }
 
@@ -379,17 +340,6 @@ fn remove(document: &mut Document, path: &str) {
     }
 }
 
-/// Removes the charts, curves, timelines and topology from a summary. They are large, and no comparison reads them.
-pub(crate) fn without_series(summary: Summary) -> Summary {
-    Summary {
-        charts: Vec::new(),
-        topology: netsplit_base::topology::Topology::default(),
-        curves: Vec::new(),
-        state_timelines: Vec::new(),
-        ..summary
-    }
-}
-
 /// Lists a run's SLOs, then its other verdicts, as (name, outcome, message). In a truncated run, a pass becomes inconclusive.
 pub(crate) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, CheckOutcome, &str)> {
     let objectives = run.objectives.iter();
@@ -409,9 +359,7 @@ pub(crate) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, CheckO
 impl Sample {
     /// A finished run of `document`.
     pub(crate) fn of_run(document: &Document, run: &runner::Run, seed: u32) -> Self {
-        let facts = EvaluationContext::new(&run.plan, &run.recording);
-        let measurements = Arc::new(Measurements::of(&facts));
-        let measured = Arc::new(Run::new(&run.plan, run.summary.clone(), seed, measurements));
+        let measured = Arc::new(Run::new(&run.plan, seed, RunOutcome::of_run(run)));
         Self { document: document.clone(), plan: Arc::clone(&run.plan), runs: vec![measured] }
     }
 

@@ -17,8 +17,9 @@ use super::own_incident::own_incident_cost;
 use super::retest::{in_brief_hangs, is_unaffected, regression_cost, same_incident};
 use super::survey::Survey;
 use super::table::Table;
+use super::tasks::SurveyTask;
 use crate::diagnosis::fix::proposals::Proposal;
-use crate::executor::{Executor, map};
+use crate::executor::{Executor, Outcome};
 use crate::judge::{Concern, Grade};
 
 /// The number of changes that are proposed unless the user asks for another.
@@ -52,13 +53,14 @@ pub struct Change {
     pub set: Vec<String>,
 }
 
-/// Up to `count` changes for the design of `survey`, whose table is `cells` and `load`.
-pub fn changes(
+/// Up to `count` changes for the design of `survey`, whose table is `cells` and `load`. Each is also passed to `on_change` as soon as it is final.
+pub async fn changes(
     survey: &Survey,
     cells: &[Cell],
     load: &LoadLimit,
     count: usize,
     executor: &dyn Executor,
+    on_change: &dyn Fn(&Change),
 ) -> Vec<Change> {
     let mut search =
         Search { executor, asked: Vec::new(), asked_for_load: false, pending: Vec::new() };
@@ -67,15 +69,15 @@ pub fn changes(
     let mut empty_rounds = 0;
     while changes.len() < count && empty_rounds < MAX_EMPTY_ROUNDS {
         let base = latest.as_ref().map_or(Base { survey, cells, load }, Revision::as_base);
-        search.ask(base);
+        search.ask(base).await;
         // Each setting has one value.
         let is_set = |path: &String| {
             changes.iter().flat_map(|it| &it.set).any(|it| it.split('=').next() == Some(path))
         };
         search.pending.retain(|(proposal, _)| !proposal.set.iter().any(|(path, _)| is_set(path)));
-        match search.choose(base) {
+        match Box::pin(search.choose(base)).await {
             Some((change, revision)) => {
-                changes.push(change);
+                on_change(changes.push_mut(change));
                 latest = Some(revision);
             }
             None => empty_rounds += 1,
@@ -118,7 +120,7 @@ struct Search<'a> {
 
 impl Search<'_> {
     /// Adds the proposals for the worst cells of different parts, and of different states as far as possible.
-    fn ask(&mut self, base: Base<'_>) {
+    async fn ask(&mut self, base: Base<'_>) {
         let table = Table::new(base.cells);
         let mut open = table.cells().to_vec();
         open.retain(|cell| {
@@ -143,23 +145,20 @@ impl Search<'_> {
         self.asked.extend(sources.iter().map(|cell| cell.incident.key.clone()));
         let asks_for_load = base.load.is_weak() && !self.asked_for_load;
         self.asked_for_load |= asks_for_load;
-        let propose = |index: usize| match sources.get(index) {
-            Some(cell) => base.survey.propose(cell),
-            None => base.survey.propose_capacity(base.load),
-        };
-        for proposal in map(self.executor, sources.len() + usize::from(asks_for_load), &propose)
-            .into_iter()
-            .flatten()
-            .flatten()
-        {
-            if self.pending.iter().all(|(known, _)| known.set != proposal.set) {
-                self.pending.push((proposal, f64::INFINITY));
+        let cells = sources.into_iter().map(|cell| SurveyTask::Propose(cell.clone().into()));
+        let load = asks_for_load.then(|| SurveyTask::ProposeCapacity(base.load.clone()));
+        for outcome in base.survey.ask(cells.chain(load).collect(), self.executor).await {
+            let Outcome::Proposals(proposals) = outcome else { continue };
+            for proposal in proposals {
+                if self.pending.iter().all(|(known, _)| known.set != proposal.set) {
+                    self.pending.push((proposal, f64::INFINITY));
+                }
             }
         }
     }
 
     /// The proposal that gains most and passes its retest. A gain only shrinks from round to round, so few need a second screening.
-    fn choose(&mut self, base: Base<'_>) -> Option<(Change, Revision)> {
+    async fn choose(&mut self, base: Base<'_>) -> Option<(Change, Revision)> {
         let mut screened: Vec<(Proposal, Revision)> = Vec::new();
         loop {
             self.pending.retain(|(_, gain)| *gain >= MIN_GAIN);
@@ -169,11 +168,13 @@ impl Search<'_> {
             let proposal = self.pending[best].0.clone();
             if let Some(index) = screened.iter().position(|(known, _)| *known == proposal) {
                 self.pending.remove(best);
-                if let Some(chosen) = self.retest(base, proposal, screened.swap_remove(index).1) {
+                if let Some(chosen) =
+                    self.retest(base, proposal, screened.swap_remove(index).1).await
+                {
                     return Some(chosen);
                 }
             } else {
-                let revision = self.screen(base, &proposal);
+                let revision = self.screen(base, &proposal).await;
                 self.pending[best].1 = revision.as_ref().map_or(0.0, |it| gain(base, it.as_base()));
                 screened.extend(revision.map(|revision| (proposal, revision)));
             }
@@ -181,7 +182,7 @@ impl Search<'_> {
     }
 
     /// Applies a proposal, and runs the worst cells that it can reach on one seed.
-    fn screen(&self, base: Base<'_>, proposal: &Proposal) -> Option<Revision> {
+    async fn screen(&self, base: Base<'_>, proposal: &Proposal) -> Option<Revision> {
         let mut design = base.survey.design().clone();
         editing::change(&mut design, &proposal.set).ok()?;
         let Survey { seed, recordings, .. } = base.survey;
@@ -202,11 +203,12 @@ impl Search<'_> {
             .map(|indices| indices.iter().filter(is_affected).copied().collect::<Vec<_>>());
         let (count, reached) = (screened.len(), [screened, others].concat());
         let mut cells = base.cells.to_vec();
-        let rerun = |index: usize| {
-            let old = &base.cells[reached[index]];
-            survey.cell_on_seed(&same_incident(&survey, &old.incident), old.seed)
-        };
-        for (index, cell) in reached.iter().zip(map(self.executor, count, &rerun)) {
+        let tasks = reached[..count].iter().map(|index| {
+            let old = &base.cells[*index];
+            SurveyTask::CellOnSeed(same_incident(&survey, &old.incident), old.seed)
+        });
+        for (index, cell) in reached.iter().zip(survey.cells(tasks.collect(), self.executor).await)
+        {
             cells[*index] = cell;
         }
         let load = if base.load.is_weak() { survey.load() } else { base.load.clone() };
@@ -216,26 +218,26 @@ impl Search<'_> {
     }
 
     /// Completes the table of a screened proposal, and states it; `None` if it does more harm than good.
-    fn retest(
+    async fn retest(
         &self,
         base: Base<'_>,
         proposal: Proposal,
         mut new: Revision,
     ) -> Option<(Change, Revision)> {
         let mut costs = calm_costs(base.survey, &new.survey)?;
-        let complete = |place: usize| match new.reached[place] {
-            (index, true) => new.survey.settle(new.cells[index].clone()),
+        let tasks = new.reached.iter().map(|reached| match *reached {
+            (index, true) => SurveyTask::Settle(new.cells[index].clone().into()),
             (index, false) => {
-                new.survey.cell(&same_incident(&new.survey, &base.cells[index].incident))
+                SurveyTask::Cell(same_incident(&new.survey, &base.cells[index].incident))
             }
-        };
-        let cells = map(self.executor, new.reached.len(), &complete);
+        });
+        let cells = new.survey.cells(tasks.collect(), self.executor).await;
         let mut regressions: Vec<Regression> = Vec::new();
         for ((index, _), cell) in new.reached.iter().zip(cells) {
             regressions.extend(cell.regressions(&base.cells[*index].record()).into_iter().take(1));
             new.cells[*index] = cell;
         }
-        regressions.extend(in_brief_hangs(base.survey, &new.survey));
+        regressions.extend(in_brief_hangs([base.survey, &new.survey], self.executor).await);
         let is_unknown = |(old, new): (&Cell, &Cell)| {
             old.is_harmful() && new.untested.is_some_and(super::Untested::hides_harm)
         };
@@ -254,7 +256,7 @@ impl Search<'_> {
         }
         (gain(base, new.as_base()) >= MIN_GAIN).then_some(())?;
         sort::by_key(&mut regressions, |it| (it.is_trade, std::cmp::Reverse(it.state)));
-        costs.splice(..0, own_incident_cost(base.survey, &new.survey, self.executor));
+        costs.splice(..0, own_incident_cost(base.survey, &new.survey, self.executor).await);
         costs.truncate(MAX_COSTS - usize::from(!regressions.is_empty()));
         costs.extend(regression_cost(&regressions));
         let cost = (!costs.is_empty()).then(|| costs.into_iter().collect());

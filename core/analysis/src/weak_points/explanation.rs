@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use netsplit_engine::recording::Level;
 use netsplit_scenario::cause::Family;
 use netsplit_scenario::evaluation::harm_list::Victim;
 use netsplit_scenario::runner;
@@ -11,7 +10,7 @@ use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
 use super::cell::{Cell, state_of_count};
-use super::survey::{Survey, counted_harms, evaluate};
+use super::survey::{Survey, counted_harms, traced_run};
 use crate::diagnosis::Profile;
 use crate::diagnosis::answer::MAX_EVENTS_TO_TRACE;
 
@@ -49,8 +48,7 @@ impl Survey {
         }
         cell.subjects.first()?;
         let plan = Arc::new(runner::plan(&cell.incident.scenario(self.design())).ok()?);
-        let recording = runner::record(&plan, cell.seed, Level::Full);
-        let (run, _) = evaluate(&self.recordings, &plan, recording.into());
+        let run = traced_run(&self.recordings, &plan, cell.seed);
         let shows_harm = |id: &String| match run.summary.metric(id) {
             Some(metric) if Family::of(id) == Family::Latency => {
                 let usual = self.calm().metric(id).and_then(|usual| usual.value);

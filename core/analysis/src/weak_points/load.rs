@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::load_steps::{Bracket, Step};
 use super::survey::Survey;
-use crate::executor::Serial;
+use crate::executor::{Serial, block_on};
 use crate::experiment::other_seeds::SeedCheck;
 use crate::guidance::advisor::resources::{Bottleneck, bottleneck, resource_usages};
 use crate::guidance::advisor::system::System;
@@ -92,7 +92,7 @@ impl<'a> LoadTest<'a> {
         } else {
             let mut design = self.design.clone();
             design.set("global.load", json!(factor)).ok()?;
-            self.simulator.run_on_seed(&[design], self.survey.seed).pop()??
+            block_on(self.simulator.run(&design, self.survey.seed))?
         };
         let broken = Self::broken_slos(&sample.runs[0], self.survey.calm());
         (!sample.is_truncated()).then_some(Loaded { factor, sample, broken })
@@ -119,6 +119,7 @@ impl<'a> LoadTest<'a> {
             return;
         };
         while check.advance(u32::MAX) == Progress::Running {}
+        self.survey.recordings.count(check.effort());
         let mut settled = Summary::clone(first);
         check.findings().amend(&mut settled);
         loaded.broken = Self::broken_slos(&settled, self.survey.calm());

@@ -6,6 +6,7 @@
 //! |---|---|
 //! | `incident`, `timing` | list the incidents of a design, each longer than the timers that it starts |
 //! | `survey` | runs one incident against the calm run |
+//! | `tasks` | passes such runs to an executor |
 //! | `usage` | finds the parts that each request type and topic uses |
 //! | `untested` | says why a run proves nothing |
 //! | `suffering`, `cell` | rank the harms of one incident |
@@ -33,6 +34,7 @@ mod retest;
 mod suffering;
 mod survey;
 mod table;
+mod tasks;
 mod timing;
 mod untested;
 mod usage;
@@ -46,7 +48,9 @@ pub(crate) use incident::incident_of;
 pub use incident::{CellKey, FailureMode, Incident, Part, has_incidents, without_incidents};
 pub use load::LoadLimit;
 pub(crate) use retest::{cost_in_rows, worsens_cell};
+pub(crate) use survey::CalmRun;
 pub use survey::Survey;
 pub use table::{Row, Table};
+pub(crate) use tasks::SurveyTask;
 pub use timing::Timing;
 pub use untested::Untested;

@@ -22,14 +22,16 @@ impl Survey {
 }
 
 /// Describes the first SLO that fails under the design's own incidents, and is worse in `new` than in `old`.
-pub(super) fn own_incident_cost(
+pub(super) async fn own_incident_cost(
     old: &Survey,
     new: &Survey,
     executor: &dyn Executor,
 ) -> Option<Sentence> {
     let designs = [old.as_written.clone()?, new.as_written.clone()?];
-    let samples =
-        Simulator::new(1, 0.0, executor).reusing(&old.recordings).run_on_seed(&designs, old.seed);
+    let samples = Simulator::new(1, 0.0, executor)
+        .reusing(&old.recordings)
+        .run_on_seed(&designs, old.seed)
+        .await;
     let [Some(before), Some(after)] = &samples[..] else { return None };
     let runs: [&Summary; 2] = [&before.runs[0], &after.runs[0]];
     let slos = runs[0].objectives.iter().zip(&runs[1].objectives).zip(&after.plan.goals);

@@ -11,7 +11,7 @@ use super::suffering::stall_limit;
 use super::survey::Survey;
 use crate::diagnosis::fix::proposals::Proposal;
 use crate::diagnosis::goal::{Goal, Target};
-use crate::executor::Serial;
+use crate::executor::{Serial, block_on};
 use crate::guidance::simulator::{Run, Simulator, check_results};
 use crate::judge::slow_limit;
 
@@ -53,7 +53,7 @@ impl Survey {
             triggers: Some(vec![format!("faults.{fault}")]),
             bottleneck: None,
         };
-        (gap(&failing.runs[0]) > 0.0).then(|| Proposal::all(&goal, &failing, &simulator))
+        (gap(&failing.runs[0]) > 0.0).then(|| block_on(Proposal::all(&goal, &failing, &simulator)))
     }
 
     /// The work of a run that suffers the main harm of `cell`.
@@ -109,8 +109,8 @@ impl Survey {
             bottleneck: test.bottleneck(&loaded).map(|found| found.resource),
         };
         let simulator = Simulator::new(SEEDS, EVENT_BUDGET, &Serial).reusing(&self.recordings);
-        let failing = simulator.run_all_seeds(&loaded.sample.document).ok()?;
-        (!goal.targets.is_empty()).then(|| Proposal::all(&goal, &failing, &simulator))
+        let failing = block_on(simulator.run_all_seeds(&loaded.sample.document)).ok()?;
+        (!goal.targets.is_empty()).then(|| block_on(Proposal::all(&goal, &failing, &simulator)))
     }
 }
 

@@ -10,7 +10,7 @@ use netsplit_base::summary::{CheckOutcome, FaultSpan, Summary};
 use netsplit_base::time::Span;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
-use netsplit_engine::recording::{Level, Recording};
+use netsplit_engine::recording::Level;
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
 use netsplit_scenario::evaluation::harm_list::{HarmList, Victim};
 use netsplit_scenario::evaluation::recordings::{Effort, Recordings};
@@ -18,6 +18,7 @@ use netsplit_scenario::results::{Damage, Declaration};
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::{evaluation, sentence::Names};
+use serde::{Deserialize, Serialize};
 
 use super::cell::{
     BrokenCheck, Cell, CellHarm, Evidence, State, state_of_count, state_of_suffering,
@@ -53,6 +54,15 @@ impl Baseline {
     }
 }
 
+/// How much a survey learns from its calm run.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum CalmRun {
+    /// Also its notices about unset defaults.
+    Diagnosed,
+    /// Only what a comparison with another design needs.
+    Compared,
+}
+
 /// A design without its own incidents, its calm run, and the incidents to try on it.
 pub struct Survey {
     design: Document,
@@ -62,6 +72,7 @@ pub struct Survey {
     pub(super) seed: u32,
     incidents: Incidents,
     pub(super) usage: Usage,
+    pub(super) calm_run: CalmRun,
     pub(super) calm: Baseline,
     /// The same run, as the search for a fix compares it.
     pub(super) calm_sample: Sample,
@@ -76,35 +87,37 @@ impl Survey {
     /// # Errors
     /// If the scenario is invalid, or that run is truncated.
     pub fn new(document: &Document, seed: u32) -> Result<Self, Issues> {
-        Self::with_calm_run(document, seed, Recordings::default(), &|plan| {
-            diagnosed_run(plan, seed)
-        })
+        Self::with(document, seed, CalmRun::Diagnosed, Recordings::default())
     }
 
-    /// The survey of a design that is only compared with another, so that its calm run needs no notices.
+    /// The survey of a design that is only compared with another.
     pub(super) fn for_comparison(
         document: &Document,
         seed: u32,
         recordings: &Recordings,
     ) -> Option<Self> {
-        // `Usage` reads the trace.
-        let run = |plan: &Arc<Plan>| {
-            evaluate(recordings, plan, runner::record(plan, seed, Level::Full).into()).0
-        };
-        Self::with_calm_run(document, seed, recordings.clone(), &run).ok()
+        Self::with(document, seed, CalmRun::Compared, recordings.clone()).ok()
     }
 
-    fn with_calm_run(
+    pub(crate) fn with(
         document: &Document,
         seed: u32,
+        calm_run: CalmRun,
         recordings: Recordings,
-        simulate: &dyn Fn(&Arc<Plan>) -> Run,
     ) -> Result<Self, Issues> {
         runner::plan(document)?;
         let design = without_incidents(document)?;
         let scenario = design.scenario()?;
         let plan = Arc::new(runner::plan(&design)?);
-        let run = simulate(&plan);
+        let run = match calm_run {
+            CalmRun::Diagnosed => {
+                let run = diagnosed_run(&plan, seed);
+                recordings.count(Effort::of(&run.recording));
+                run
+            }
+            // `Usage` reads the trace.
+            CalmRun::Compared => traced_run(&recordings, &plan, seed),
+        };
         if run.summary.truncated.is_some() {
             let problem = "the run without failures was truncated, so there is nothing to compare with; shorten the duration or lower the request rate";
             return Err(Issue::whole(problem.to_owned()).into());
@@ -117,6 +130,7 @@ impl Survey {
             usage: Usage::of(&scenario, &plan, &run.recording),
             calm: Baseline::of(run, calm_sample.runs[0].harms().clone()),
             calm_sample,
+            calm_run,
             baselines: durations.into_iter().map(|it| (it, OnceLock::new())).collect(),
             recordings,
             as_written: Some(without_lesson(document)).filter(|it| has_incidents(it, &design)),
@@ -137,7 +151,7 @@ impl Survey {
         &self.calm.rerun.summary
     }
 
-    /// The reruns so far, without the traced ones, and those that confirm the load on further seeds.
+    /// The simulations so far.
     pub fn effort(&self) -> Effort {
         self.recordings.effort()
     }
@@ -336,7 +350,11 @@ impl Survey {
     }
 
     pub(super) fn simulate(&self, plan: &Arc<Plan>, seed: u32) -> (Run, HarmList) {
-        evaluate(&self.recordings, plan, self.recordings.record(plan, seed))
+        let recording = self.recordings.record(plan, seed);
+        let facts = EvaluationContext::new(plan, &recording);
+        let (summary, harms) = (summarise(&self.recordings, &facts), HarmList::of(&facts));
+        drop(facts);
+        (Run { plan: Arc::clone(plan), recording, summary }, harms)
     }
 
     pub(super) fn names(&self) -> Names<'_> {
@@ -344,17 +362,18 @@ impl Survey {
     }
 }
 
-pub(super) fn evaluate(
-    recordings: &Recordings,
-    plan: &Arc<Plan>,
-    recording: Arc<Recording>,
-) -> (Run, HarmList) {
-    let facts = EvaluationContext::new(plan, &recording);
-    skip_fault_free_run(&facts);
-    recordings.offer_to(&facts);
-    let (summary, harms) = (runner::evaluate_trial(&facts), HarmList::of(&facts));
-    drop(facts);
-    (Run { plan: Arc::clone(plan), recording, summary }, harms)
+/// A trial whose recording has the trace.
+pub(super) fn traced_run(recordings: &Recordings, plan: &Arc<Plan>, seed: u32) -> Run {
+    let recording = Arc::new(runner::record(plan, seed, Level::Full));
+    recordings.count(Effort::of(&recording));
+    let summary = summarise(recordings, &EvaluationContext::new(plan, &recording));
+    Run { plan: Arc::clone(plan), recording, summary }
+}
+
+fn summarise(recordings: &Recordings, facts: &EvaluationContext<'_>) -> Summary {
+    skip_fault_free_run(facts);
+    recordings.offer_to(facts);
+    runner::evaluate_trial(facts)
 }
 
 fn lost_data(harms: &HarmList) -> u64 {

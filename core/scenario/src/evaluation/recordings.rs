@@ -59,13 +59,23 @@ impl Key {
     }
 }
 
-/// The work that [`Recordings::record`] has done.
+/// The work of an analysis.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct Effort {
     /// The number of simulations.
     pub simulations: u64,
-    /// The number of their events.
+    /// The number of their events. A rerun that traces causes may end early, and adds none.
     pub events: u64,
+}
+
+impl Effort {
+    /// One simulation whose events are not known yet.
+    pub const STARTED: Self = Self { simulations: 1, events: 0 };
+
+    /// That of one finished simulation.
+    pub fn of(recording: &Recording) -> Self {
+        Self { simulations: 1, events: recording.events }
+    }
 }
 
 #[derive(Default, Debug)]
@@ -102,12 +112,17 @@ impl Recordings {
         let simulate = || {
             let recording =
                 Simulation::at_level(Arc::clone(plan), Seed(seed.into()), Level::Totals).run();
-            let effort = &mut self.shared().effort;
-            effort.simulations += 1;
-            effort.events += recording.events;
+            self.count(Effort::of(&recording));
             Arc::new(recording)
         };
         Arc::clone(self.slot(plan, seed).get_or_init(simulate))
+    }
+
+    /// Counts work that was done without [`Self::record`].
+    pub fn count(&self, Effort { simulations, events }: Effort) {
+        let effort = &mut self.shared().effort;
+        effort.simulations += simulations;
+        effort.events += events;
     }
 
     /// The work so far.

@@ -4,6 +4,7 @@
 //!
 //! | module | job |
 //! |---|---|
+//! | `job` | gets the runs that a finding needs |
 //! | `subjects` | lists the metrics and verdicts that the author cares about |
 //! | `search` | selects the cause among those that the analysis has measured |
 //! | `mechanisms` | maps a cause to its figure and its setting |
@@ -25,6 +26,7 @@ pub mod clip;
 mod endings;
 mod example;
 pub(crate) mod impact;
+mod job;
 mod mechanisms;
 pub mod opening;
 pub mod outcome;
@@ -36,10 +38,10 @@ mod witness;
 
 use std::sync::Arc;
 
-use netsplit_analysis::diagnosis::{Change, ChangeStudy, Profile, Scope};
+use netsplit_analysis::diagnosis::Profile;
 use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunKey, RunStore};
 use netsplit_base::caveat::Caveat;
-use netsplit_base::params::Issues;
+use netsplit_base::params::{Issue, Issues};
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_labs::subject::Subject;
@@ -58,9 +60,8 @@ use crate::session::Design;
 use crate::session::simple_view::default_metrics;
 use change::ReadersChange;
 use clip::Clip;
-use impact::ImpactJob;
-use opening::{DiagnosedRun, Diagnosing, ShownDiagnosis};
-use search::FindingSearch;
+pub(crate) use job::FindingJob;
+use opening::ShownDiagnosis;
 use statement::StatementTopic;
 
 /// The choices of the author and the reader, which a finding respects.
@@ -200,16 +201,6 @@ impl Default for Finder {
     }
 }
 
-/// A finding that is being computed in slices.
-pub(crate) struct FindingJob {
-    inputs: FindingInputs,
-    study: ChangeStudy,
-    diagnosing: Diagnosing,
-    impact: ImpactJob,
-    /// False while no sentence is needed, so that no other seed has to confirm the change.
-    confirms_change: bool,
-}
-
 /// The inputs of a finding.
 pub(crate) struct FindingInputs {
     document: Document,
@@ -297,116 +288,9 @@ impl Finder {
             brief.metrics = brief.written_page(document).map_or_else(Vec::new, |page| page.tiles);
             brief.metrics.extend(subjects::opening_metrics(&outline, brief.step, &run.summary));
         }
-        let mut job = FindingJob::new((document, seed_of(run)), before, brief, &mut self.store)?;
-        self.store.insert(job.study.shown_run(1), Arc::clone(&run.recording));
-        loop {
-            if let Some(finding) = job.advance(u32::MAX, &mut self.store) {
-                return Ok(finding);
-            }
-        }
-    }
-}
-
-impl FindingJob {
-    /// Starts computing the finding for a design and a seed, and pins that run in the store.
-    pub(crate) fn new(
-        run: (&Document, u32),
-        before: Option<(&Document, u32)>,
-        brief: FindingOptions,
-        store: &mut RunStore,
-    ) -> Result<Self, Issues> {
-        let (first, first_seed) = before.unwrap_or(run);
-        let (document, seed) = run;
-        let design = Design::of(document, document)?;
-        let mut study =
-            ChangeStudy::new([first, document], Scope::Runs([first_seed, seed]), store)?;
-        study.topics = subjects::highlighted_ids(&design.outline, brief.step);
-        study.taught_cause =
-            brief.step.and_then(|index| Lesson::of(document, index as usize).cause);
-        store.pin(&study.shown_run(1).key);
-        let before = before.map(|(document, seed)| (document.clone(), seed));
-        let confirms_change = !brief.subject.is_written();
-        let inputs =
-            FindingInputs { document: document.clone(), design, brief, before, change: None };
-        Ok(Self {
-            inputs,
-            study,
-            diagnosing: Diagnosing::NotStarted,
-            impact: ImpactJob::default(),
-            confirms_change,
-        })
-    }
-
-    /// The runs on further seeds that may have to confirm the change, each with its side.
-    pub(crate) fn further_runs(&self) -> impl Iterator<Item = (usize, PlannedRun)> {
-        let may_need_seeds = self.confirms_change && self.inputs.is_comparison();
-        may_need_seeds.then(|| self.study.further_runs()).into_iter().flatten()
-    }
-
-    /// The run without which the change cannot be stated.
-    pub(crate) fn awaited_run(&self) -> Option<PlannedRun> {
-        self.study.awaited_run()
-    }
-
-    /// Simulates up to `events` events, and returns the finding once it is complete.
-    pub(crate) fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Finding> {
-        let Self { inputs, study, diagnosing, impact, confirms_change } = self;
-        let shown_side = usize::from(inputs.is_comparison());
-        let shown = store.advance(study.shown_run(1), Detail::Recording, events)?;
-        let recording = &shown.recorded.as_ref()?.recording;
-        let is_complete = recording.truncated.is_none() && recording.sampled == 0;
-        if let Some(name) = study.sole_change.as_ref().filter(|_| inputs.change.is_none()) {
-            inputs.change = ReadersChange::of(inputs, name, (&study.shown_run(1).plan, recording));
-            study.opening = inputs.change.as_ref().map(|change| change.opening.clone());
-        }
-        let run = study.shown_run(1);
-        if inputs.needs_diagnosis(shown.summary.as_ref()?)
-            && !diagnosing.advance((&inputs.document, &run.key), store, events)
-            || inputs.needs_impact() && impact.advance(run, store, events).is_none()
-        {
-            return None;
-        }
-        if is_complete && !study.trace(shown_side, events, store) {
-            return None;
-        }
-        if study.focus.is_empty() {
-            study.focus =
-                inputs.shown_metrics(study.shown_profile(shown_side).map(Profile::summary));
-        }
-        let is_on_message = study.shown_profile(shown_side).is_some_and(|profile| {
-            action::is_on_message(&inputs.document, &inputs.brief, profile.summary())
-        });
-        let change = if !inputs.is_comparison() {
-            Change::default()
-        } else if !*confirms_change || is_on_message {
-            study.trace(0, events, store).then(|| study.unconfirmed_change().unwrap_or_default())?
-        } else {
-            study.advance(events, store)?
-        };
-        let shown = store.peek(&study.shown_run(1).key, Detail::Recording)?;
-        let replay = shown.recorded.as_ref()?.replay();
-        let profiles = [0, shown_side].map(|side| study.shown_profile(side));
-        if let Some(profile) = profiles[1].filter(|_| is_complete) {
-            profile.annotate(replay);
-        }
-        let diagnosed = DiagnosedRun::of(shown, inputs.brief.failed_slo());
-        if let Some(run) = diagnosed {
-            replay.set_highlight(&run.shown().highlight);
-        }
-        let search = FindingSearch::new(inputs, replay, profiles, study.focus.first())
-            .with_diagnosis(diagnosed);
-        let mut finding = search.build_finding(&change, study.focus.clone(), store);
-        finding.impact = impact::text_of(shown).filter(|_| inputs.needs_impact());
-        // In a few steps of the labs, a chance difference on one seed hides the cause that the step teaches.
-        if !*confirms_change
-            && inputs.brief.step.is_some()
-            && is_lab(&inputs.document)
-            && finding.cause != study.taught_cause
-        {
-            *confirms_change = true;
-            inputs.brief.subject = Subject::Written(None);
-            return None;
-        }
-        Some(finding)
+        let job = FindingJob::new((document, seed_of(run)), before, brief, &mut self.store)?;
+        self.store.insert(&job.shown_run, Arc::clone(&run.recording));
+        let finding = job.task.complete(&mut self.store);
+        finding.ok_or_else(|| Issue::whole("the run is no longer stored".to_owned()).into())
     }
 }

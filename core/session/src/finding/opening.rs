@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use netsplit_analysis::diagnosis::CauseChain;
-use netsplit_analysis::diagnosis::sliced::{DiagnosisJob, RunDiagnosis};
+use netsplit_analysis::diagnosis::sliced::RunDiagnosis;
 use netsplit_analysis::distinct::distinct;
-use netsplit_analysis::experiment::store::{Detail, RunKey, RunStore, StoredRun};
+use netsplit_analysis::executor::Slices;
+use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunKey, StoredRun};
 use netsplit_base::sort;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -41,42 +42,19 @@ pub struct ShownDiagnosis {
     pub highlight: Highlight,
 }
 
-/// The progress of a run's diagnosis.
-pub(super) enum Diagnosing {
-    NotStarted,
-    Running(Box<DiagnosisJob>),
-    Done,
-}
-
-impl Diagnosing {
-    /// Simulates up to `events` events. Returns true once the store has the diagnosis of a recorded run, or that needs none.
-    pub(super) fn advance(
-        &mut self,
-        (document, key): (&Document, &RunKey),
-        store: &mut RunStore,
-        events: u32,
-    ) -> bool {
-        let stored = store.peek(key, Detail::Recording);
-        match self {
-            _ if stored.is_some_and(|run| run.diagnosis.is_some()) => *self = Self::Done,
-            Self::NotStarted => {
-                let job =
-                    stored.and_then(run_of).and_then(|run| DiagnosisJob::new(run, key, store));
-                *self = job.map_or(Self::Done, |job| Self::Running(Box::new(job)));
-            }
-            Self::Running(job) => {
-                let diagnosis = job.advance(document, events, store);
-                if let Some(stored) = store.get(key, Detail::Recording) {
-                    stored.diagnosis = diagnosis.map(Arc::new);
-                }
-            }
-            Self::Done => {}
+/// Gives the store the diagnosis of a run, unless it has that, or the run needs none.
+pub(super) async fn diagnose(run: &Run, document: &Document, key: &RunKey, slices: &Slices) {
+    if slices.store().peek(key, Detail::Summary).is_some_and(|run| run.diagnosis.is_none()) {
+        let diagnosis = RunDiagnosis::of(run, document, key, slices).await;
+        if let Some(stored) = slices.store().get(key, Detail::Summary) {
+            stored.diagnosis = diagnosis.map(Arc::new);
         }
-        matches!(self, Self::Done)
     }
 }
 
-pub(super) fn run_of(stored: &StoredRun) -> Option<Run> {
+/// A run with its recording.
+pub(super) async fn recorded(run: &PlannedRun, slices: &Slices) -> Option<Run> {
+    let stored = slices.fetch(run, Detail::Recording).await;
     let recorded = stored.recorded.as_ref()?;
     Some(Run {
         plan: Arc::clone(&recorded.plan),

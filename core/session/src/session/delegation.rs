@@ -49,7 +49,7 @@ impl Helpers {
 
     /// The run to work on while the finding waits for a helper.
     pub(super) fn run_meanwhile(&self, job: &FindingJob, store: &RunStore) -> Option<PlannedRun> {
-        job.awaited_run().filter(|awaited| self.is_computing(&awaited.key))?;
+        job.task.awaited_run().filter(|awaited| self.is_computing(&awaited.key))?;
         self.open_runs(job, store).map(|(_, run)| run).next()
     }
 
@@ -68,8 +68,11 @@ impl Helpers {
         job: &'a FindingJob,
         store: &'a RunStore,
     ) -> impl Iterator<Item = (usize, PlannedRun)> + 'a {
-        job.further_runs().filter(|(_, run)| {
-            store.peek(&run.key, Detail::Answers).is_none() && !self.is_computing(&run.key)
-        })
+        job.further_runs
+            .iter()
+            .filter(|(_, run)| {
+                store.peek(&run.key, Detail::Answers).is_none() && !self.is_computing(&run.key)
+            })
+            .cloned()
     }
 }

@@ -65,9 +65,9 @@ impl Explainer {
         if let Some(run) = helpers.run_meanwhile(&job, store) {
             store.advance(&run, Detail::Answers, events);
         } else if delegation.is_none()
-            && let Some(finding) = job.advance(events, store)
+            && let Some(finding) = job.task.advance(events, store)
         {
-            return Some(Response::Found(Box::new((request.key, finding))));
+            return Some(Response::Found(Box::new((request.key, finding?))));
         }
         (self.pending_request, self.job) = (Some(request), Some(job));
         delegation

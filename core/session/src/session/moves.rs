@@ -141,8 +141,8 @@ impl Session {
     }
 
     /// The number of simulations that the session has started.
-    pub fn simulation_count(&self) -> u32 {
-        self.store.simulation_count()
+    pub fn simulation_count(&self) -> u64 {
+        self.store.effort().simulations
     }
 
     /// True while a finding, or a helper's run for one, is being computed.

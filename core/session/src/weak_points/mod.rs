@@ -11,7 +11,7 @@ mod surveyor;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use netsplit_analysis::executor::{self, Executor};
+use netsplit_analysis::executor::Executor;
 use netsplit_analysis::weak_points::{
     self, Cell, CellKey, Explanation, FailureMode, Survey, Table,
 };
@@ -72,18 +72,20 @@ pub struct KnownResults {
 
 impl KnownResults {
     /// The cells and the load of `survey`, which must be of the same design and seed. `executor` runs the missing cells.
-    pub fn complete(
+    pub async fn complete(
         &self,
         survey: &Survey,
         executor: &dyn Executor,
     ) -> (Vec<Cell>, weak_points::LoadLimit) {
         let incidents = survey.incidents();
         let known = |index: usize| self.cells.get(index).and_then(Option::as_deref);
-        let missing: Vec<_> = (0..incidents.len()).filter(|it| known(*it).is_none()).collect();
-        let run = |index: usize| survey.cell(&incidents[missing[index]]);
-        let mut new = executor::map(executor, missing.len(), &run).into_iter();
+        let missing = (0..incidents.len()).filter(|it| known(*it).is_none());
+        let missing: Vec<_> = missing.map(|index| &incidents[index]).collect();
+        let (new, load) =
+            survey.cells_and_load(&missing, self.load.as_deref().cloned(), executor).await;
+        let mut new = new.into_iter();
         let cells = (0..incidents.len()).filter_map(|it| known(it).cloned().or_else(|| new.next()));
-        (cells.collect(), self.load.as_deref().cloned().unwrap_or_else(|| survey.load()))
+        (cells.collect(), load)
     }
 }
 

@@ -87,7 +87,7 @@ impl FixSearch {
     ) -> Self {
         let notify = move |event| {
             let (callback, value) = match event {
-                SearchEvent::Progress(count) => (&progress, count.into()),
+                SearchEvent::Progress(so_far) => (&progress, so_far.job_count.into()),
                 SearchEvent::Finished(Ok(answer)) => (&resolve, answer.into()),
                 SearchEvent::Finished(Err(message)) => (&reject, message.into()),
             };

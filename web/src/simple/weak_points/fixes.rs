@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::browser::host;
 use crate::store::weak_points::{Fixes, WeakPointAction};
 use crate::store::{Action, Dispatch, StateHandle};
-use crate::workers::search::{self, SearchEvent, SearchPool, Target};
+use crate::workers::search::{self, SearchEvent, SearchPool, SearchProgress, Target};
 
 const NO_FIX: &str = "No change was found that clears a weak point without doing more harm.";
 
@@ -48,21 +48,30 @@ pub(in crate::simple) fn draw(state: &StateHandle) -> Option<Html> {
         Fixes::Searching => html! { <Search design={state.survey_key()} {dispatch} /> },
         Fixes::Failed(problem) => html! { <p role="alert">{ problem }</p> },
         Fixes::Found(changes) if changes.is_empty() => html! { <p role="status">{ NO_FIX }</p> },
-        Fixes::Found(changes) => html! {
-            <>
-                <p class="c-change-heads" aria-hidden="true"><span>{ "Change" }</span><span>{ "Gain" }</span><span>{ "Cost" }</span></p>
-                { for changes.iter().enumerate().map(|(index, (change, is_ticked))| row(index, change, *is_ticked, &dispatch)) }
-            </>
-        },
+        Fixes::Found(changes) => {
+            list(changes.iter().enumerate().map(|(index, (change, checked))| {
+                let tick =
+                    dispatch.callback(move |_| Action::WeakPoints(WeakPointAction::Tick(index)));
+                row(change, html! { <input type="checkbox" checked={*checked} onchange={tick} /> })
+            }))
+        }
     };
     Some(html! { <section class="c-changes" aria-label="Proposed changes">{ content }</section> })
 }
 
-fn row(index: usize, change: &ProposedChange, checked: bool, dispatch: &Dispatch) -> Html {
-    let onchange = dispatch.callback(move |_| Action::WeakPoints(WeakPointAction::Tick(index)));
+fn list(rows: impl Iterator<Item = Html>) -> Html {
+    html! {
+        <>
+            <p class="c-change-heads" aria-hidden="true"><span>{ "Change" }</span><span>{ "Gain" }</span><span>{ "Cost" }</span></p>
+            { for rows }
+        </>
+    }
+}
+
+fn row(change: &ProposedChange, checkbox: Html) -> Html {
     html! {
         <label>
-            <input type="checkbox" {checked} {onchange} />
+            { checkbox }
             <span>{ &change.text }</span>
             <span><small>{ "Gain: " }</small>{ &change.gain }</span>
             <span><small>{ "Cost: " }</small>{ &change.cost }</span>
@@ -76,18 +85,18 @@ struct SearchProps {
     dispatch: Dispatch,
 }
 
-/// Runs the search and counts its runs. Unmounting cancels it.
+/// Runs the search, and lists the changes that are final. Unmounting cancels it.
 #[component]
 fn Search(props: &SearchProps) -> Html {
-    let run_count = use_state_eq(|| 0_usize);
-    let (set_count, dispatch) = (run_count.setter(), props.dispatch.clone());
+    let progress = use_state_eq(SearchProgress::default);
+    let (set_progress, dispatch) = (progress.setter(), props.dispatch.clone());
     use_effect_with(props.design.clone(), move |design| {
         let known =
             dispatch.latest().weak_points.table(design).map_or_default(|it| it.known_results());
         let (scenario, seed) = (design.scenario.json.to_string(), design.seed);
         let search = search::Search { scenario, seed, target: Target::Changes(known) };
         let notify = move |event| match event {
-            SearchEvent::Progress(count) => set_count.set(count),
+            SearchEvent::Progress(so_far) => set_progress.set(so_far),
             SearchEvent::Finished(answer) => {
                 let changes = answer.and_then(|json| {
                     serde_json::from_str::<Vec<_>>(&json).map_err(|error| error.to_string())
@@ -100,7 +109,11 @@ fn Search(props: &SearchProps) -> Html {
         let pool = SearchPool::start(search, notify.into());
         move || drop(pool)
     });
+    let pending = |change| row(change, html! { <input type="checkbox" disabled=true /> });
     html! {
-        <p><progress aria-label="Search for fixes" />{ format!("Testing changes against every failure: {} so far.", counted(*run_count, "run")) }</p>
+        <>
+            if !progress.changes.is_empty() { { list(progress.changes.iter().map(pending)) } }
+            <p><progress aria-label="Search for fixes" />{ format!("Testing changes against every failure: {} so far.", counted(progress.job_count, "run")) }</p>
+        </>
     }
 }

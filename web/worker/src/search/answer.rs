@@ -3,34 +3,50 @@
 use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis};
 use netsplit_analysis::diagnosis::fix::words::Remedy;
 use netsplit_analysis::executor::Executor;
-use netsplit_analysis::weak_points::{self, DEFAULT_CHANGES, Survey};
+use netsplit_analysis::weak_points::{self, Change, DEFAULT_CHANGES, Survey};
 use netsplit_base::params::Issues;
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::sentence::{Mention, Sentence, TextSpan};
 use netsplit_session::session::checks::checks;
-use netsplit_session::weak_points::{KnownResults, ProposedChange};
-use netsplit_worker::search::{Search, Target};
+use netsplit_session::weak_points::ProposedChange;
 use serde_json::{Value, json};
 
-/// Executes a search.
-///
-/// # Errors
-/// If the scenario is invalid.
-pub fn run(search: &Search, executor: &dyn Executor) -> Result<String, String> {
-    let answer = Document::parse(&search.scenario).and_then(|document| match &search.target {
-        Target::Fix(tile) => {
-            answers_for_tile(&document, search.seed, tile.as_deref(), executor).map(offer)
+use super::{Search, Target};
+
+/// Executes a search. `on_change` gets each proposed change as soon as it is final.
+pub(super) async fn find(
+    search: &Search,
+    executor: &dyn Executor,
+    on_change: &dyn Fn(ProposedChange),
+) -> Result<String, String> {
+    let answer = async {
+        let document = Document::parse(&search.scenario)?;
+        match &search.target {
+            Target::Fix(tile) => {
+                answers_for_tile(&document, search.seed, tile.as_deref(), executor).await.map(offer)
+            }
+            Target::Changes(known) => {
+                let survey = Survey::new(&document, search.seed)?;
+                let (cells, load) = known.complete(&survey, executor).await;
+                let report = |change: &Change| on_change(proposed(change));
+                let found = weak_points::changes(
+                    &survey,
+                    &cells,
+                    &load,
+                    DEFAULT_CHANGES,
+                    executor,
+                    &report,
+                );
+                Ok(json!(found.await.iter().map(proposed).collect::<Vec<_>>()))
+            }
         }
-        Target::Changes(known) => {
-            Survey::new(&document, search.seed).map(|survey| changes(&survey, known, executor))
-        }
-    });
-    crate::guidance::to_json_result(answer)
+    };
+    answer.await.map(|value| value.to_string()).map_err(|issues| issues.to_string())
 }
 
 /// The answers for the failed SLOs that `is_wanted` accepts, with one change for all of them.
-pub(crate) fn answers(
+pub async fn answers(
     document: &Document,
     (run, seed): (&Run, u32),
     is_wanted: &dyn Fn(&Answer) -> bool,
@@ -38,14 +54,14 @@ pub(crate) fn answers(
 ) -> Vec<Answer> {
     let mut diagnosis = Diagnosis::of(run, seed);
     diagnosis.answers.retain(is_wanted);
-    diagnosis.experiment(document, (run, seed), executor, &|| false);
+    diagnosis.experiment(document, (run, seed), executor, &|| false).await;
     diagnosis.answers
 }
 
 /// The answers for the SLOs of the selected tile, or for all SLOs if those have not failed.
 ///
 /// One change may serve all SLOs. If it does not meet the tile's, the search is repeated for those alone.
-fn answers_for_tile(
+async fn answers_for_tile(
     document: &Document,
     seed: u32,
     tile: Option<&str>,
@@ -57,14 +73,14 @@ fn answers_for_tile(
         let mut of_tile = checks.iter().filter(|check| Some(check.subject()) == tile);
         of_tile.any(|check| answer.slo.as_deref() == Some(check.id))
     };
-    let all = answers(document, (&run, seed), &|_| true, executor);
+    let all = answers(document, (&run, seed), &|_| true, executor).await;
     let (selected, others): (Vec<_>, Vec<_>) = all.into_iter().partition(is_selected);
     Ok(if selected.is_empty() {
         others
     } else if others.is_empty() || selected.iter().any(|answer| answer.remedy.fix().is_some()) {
         [selected, others].concat()
     } else {
-        answers(document, (&run, seed), &is_selected, executor)
+        answers(document, (&run, seed), &is_selected, executor).await
     })
 }
 
@@ -90,11 +106,8 @@ fn offer(mut answers: Vec<Answer>) -> Value {
     json!({ "fix": null, "unfixed": groups })
 }
 
-/// The changes that clear most weak points, as a list of [`ProposedChange`].
-fn changes(survey: &Survey, known: &KnownResults, executor: &dyn Executor) -> Value {
-    let (cells, load) = known.complete(survey, executor);
-    let changes = weak_points::changes(survey, &cells, &load, DEFAULT_CHANGES, executor);
-    let changes = changes.iter().map(|change| ProposedChange {
+fn proposed(change: &Change) -> ProposedChange {
+    ProposedChange {
         text: page_text(&change.text),
         gain: page_text(&change.gain),
         cost: change
@@ -102,8 +115,7 @@ fn changes(survey: &Survey, known: &KnownResults, executor: &dyn Executor) -> Va
             .as_ref()
             .map_or_else(|| "Nothing gets clearly worse.".to_owned(), page_text),
         set: change.set.clone(),
-    });
-    json!(changes.collect::<Vec<_>>())
+    }
 }
 
 /// A sentence as text that a link can carry. A name that may run from right to left is isolated, so that it cannot reorder its neighbours.
@@ -117,6 +129,3 @@ fn page_text(sentence: &Sentence) -> String {
     };
     sentence.spans().into_iter().map(text).collect()
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,13 +1,23 @@
 //! Shares the search for a fix among workers, which have no shared memory.
 //!
-//! The search is deterministic, so every worker executes all of it as a [`Replica`], and they meet the same batches of runs in the same order. The
-//! page's [`Coordinator`] hands out each task of a batch once, and then sends the results to all. The first worker to finish has the answer.
+//! The first worker, the leader, runs the search. It sends each batch of jobs to the page's [`Dispatcher`], which hands them to all workers, and
+//! returns their outcomes.
 
-use std::cell::Cell;
+pub mod answer;
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod tests;
+mod worker;
 
-use netsplit_analysis::executor::Executor;
-use netsplit_session::weak_points::KnownResults;
+use std::collections::VecDeque;
+
+use netsplit_session::weak_points::{KnownResults, ProposedChange};
 use serde::{Deserialize, Serialize};
+
+use crate::protocol::Packed;
+pub(crate) use worker::SearchWorker;
+
+/// The index of the worker that runs the search.
+const LEADER: usize = 0;
 
 /// A search on a scenario, which is given as JSON.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -30,173 +40,93 @@ pub enum Target {
 }
 
 /// A message to a worker.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum SearchRequest {
-    /// Starts the search, on one of so many workers.
+    /// Makes it the leader of so many workers.
     Start(Search, usize),
-    /// Asks for the task with this index in the worker's batch.
-    Task(usize),
-    /// Ends the batch with the results of all its tasks.
-    Results(Vec<Vec<u8>>),
+    /// The job with this index in the batch.
+    Job(usize, Packed),
+    /// Ends the batch with the outcomes of all its jobs.
+    Outcomes(Vec<Packed>),
 }
 
-/// A message from a worker. Batches are numbered from zero.
-#[derive(Debug, Serialize, Deserialize)]
+/// A message from a worker.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum SearchResponse {
-    /// The number of tasks that the search has completed. It needs no reply.
-    Progress(usize),
-    /// The worker has reached a batch.
-    Batch {
-        /// Its number.
-        batch: usize,
-        /// The number of its tasks.
-        count: usize,
-    },
-    /// The worker has completed a task.
-    Task {
-        /// The number of its batch.
-        batch: usize,
-        /// Its index in the batch.
-        index: usize,
-        /// Its result.
-        result: Vec<u8>,
-    },
+    /// The leader has done a job that was in no batch, and goes on.
+    JobDone,
+    /// The leader has found a change, and goes on.
+    Change(ProposedChange),
+    /// The leader waits for these jobs.
+    Batch(Vec<Packed>),
+    /// The outcome of the job with this index.
+    Outcome(usize, Packed),
     /// The answer as JSON, or else the problems of the scenario.
     Finished(Result<String, String>),
 }
 
-/// A worker's connection to the page.
-pub trait Channel {
-    /// Sends a message.
-    fn send(&self, response: SearchResponse);
-    /// Blocks until a message arrives; `None` if the connection has ended.
-    fn receive(&self) -> Option<SearchRequest>;
+/// What a search has achieved so far.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct SearchProgress {
+    /// The number of finished jobs.
+    pub job_count: usize,
+    /// The changes that are final.
+    pub changes: Vec<ProposedChange>,
 }
 
-/// The executor of one worker.
-pub struct Replica<'a> {
-    channel: &'a dyn Channel,
-    worker_count: usize,
-    batch_count: Cell<usize>,
-    task_count: Cell<usize>,
+/// The page's end of a search.
+pub struct Dispatcher {
+    start: Option<SearchRequest>,
+    /// The jobs of the batch that no worker has yet.
+    jobs: VecDeque<Packed>,
+    outcomes: Vec<Option<Packed>>,
+    /// What the workers have reported.
+    pub progress: SearchProgress,
 }
 
-impl<'a> Replica<'a> {
-    /// Executes the search that the page asks for with `run`, and sends its answer.
-    pub fn serve(
-        channel: &'a dyn Channel,
-        run: impl FnOnce(&Search, &dyn Executor) -> Result<String, String>,
-    ) {
-        if let Some(SearchRequest::Start(search, worker_count)) = channel.receive() {
-            let (batch_count, task_count) = Default::default();
-            let replica = Self { channel, worker_count, batch_count, task_count };
-            replica.complete(0);
-            channel.send(SearchResponse::Finished(run(&search, &replica)));
-        }
-    }
-
-    fn complete(&self, task_count: usize) {
-        self.task_count.update(|count| count + task_count);
-        self.channel.send(SearchResponse::Progress(self.task_count.get()));
-    }
-}
-
-impl Executor for Replica<'_> {
-    fn thread_count(&self) -> usize {
-        self.worker_count
-    }
-
-    fn for_each(&self, count: usize, task: &(dyn Fn(usize) + Sync)) {
-        (0..count).map(task).for_each(|()| self.complete(1));
-    }
-
-    fn all_gather(&self, count: usize, task: &dyn Fn(usize) -> Vec<u8>) -> Option<Vec<Vec<u8>>> {
-        if self.worker_count < 2 || count < 2 {
-            return None;
-        }
-        let batch = self.batch_count.replace(self.batch_count.get() + 1);
-        let end = self.task_count.get() + count;
-        self.channel.send(SearchResponse::Batch { batch, count });
-        loop {
-            match self.channel.receive()? {
-                SearchRequest::Task(index) => {
-                    let result = task(index);
-                    self.channel.send(SearchResponse::Task { batch, index, result });
-                    self.complete(1);
-                }
-                SearchRequest::Results(results) => {
-                    self.complete(end - self.task_count.get());
-                    return Some(results);
-                }
-                SearchRequest::Start(..) => return None,
-            }
-        }
-    }
-}
-
-/// Independent tasks.
-struct Batch {
-    /// The number of tasks that have been handed out.
-    started_count: usize,
-    results: Vec<Option<Vec<u8>>>,
-}
-
-/// The page's end of a search. It keeps all results, so that a late worker can catch up.
-pub struct Coordinator {
-    search: Search,
-    batches: Vec<Batch>,
-    /// The number of each worker's batch; `None` until it has the search.
-    positions: Vec<Option<usize>>,
-    task_count: usize,
-    answer: Option<Result<String, String>>,
-}
-
-impl Coordinator {
+impl Dispatcher {
     /// Prepares a search on so many workers.
     pub fn new(search: Search, worker_count: usize) -> Self {
-        let positions = vec![None; worker_count];
-        Self { search, batches: Vec::new(), positions, task_count: 0, answer: None }
+        Self {
+            start: Some(SearchRequest::Start(search, worker_count)),
+            jobs: VecDeque::new(),
+            outcomes: Vec::new(),
+            progress: SearchProgress::default(),
+        }
     }
 
     /// The next message for an idle worker; `None` while it has to wait for the others.
     pub fn next(&mut self, worker: usize) -> Option<SearchRequest> {
-        let Some(position) = &mut self.positions[worker] else {
-            self.positions[worker] = Some(0);
-            return Some(SearchRequest::Start(self.search.clone(), self.positions.len()));
-        };
-        let batch = self.batches.get_mut(*position)?;
-        if batch.started_count < batch.results.len() {
-            batch.started_count += 1;
-            return Some(SearchRequest::Task(batch.started_count - 1));
+        let index = self.outcomes.len() - self.jobs.len();
+        if let Some(job) = self.jobs.pop_front() {
+            return Some(SearchRequest::Job(index, job));
         }
-        batch.results.iter().all(Option::is_some).then(|| {
-            *position += 1;
-            SearchRequest::Results(batch.results.iter().flatten().cloned().collect())
-        })
+        if worker != LEADER || self.outcomes.contains(&None) {
+            return None;
+        }
+        let outcomes: Vec<_> = self.outcomes.drain(..).flatten().collect();
+        if outcomes.is_empty() {
+            self.start.take()
+        } else {
+            Some(SearchRequest::Outcomes(outcomes))
+        }
     }
 
-    /// Records a worker's message.
-    pub fn take(&mut self, response: SearchResponse) {
+    /// Records a worker's message, and returns the answer if that has it.
+    pub fn take(&mut self, response: SearchResponse) -> Option<Result<String, String>> {
         match response {
-            SearchResponse::Progress(count) => self.task_count = self.task_count.max(count),
-            SearchResponse::Batch { batch, .. } if batch < self.batches.len() => {}
-            SearchResponse::Batch { count, .. } => {
-                self.batches.push(Batch { started_count: 0, results: vec![None; count] });
+            SearchResponse::JobDone => self.progress.job_count += 1,
+            SearchResponse::Change(change) => self.progress.changes.push(change),
+            SearchResponse::Batch(jobs) => {
+                self.outcomes = vec![None; jobs.len()];
+                self.jobs = jobs.into();
             }
-            SearchResponse::Task { batch, index, result } => {
-                self.batches[batch].results[index] = Some(result);
+            SearchResponse::Outcome(index, outcome) => {
+                self.outcomes[index] = Some(outcome);
+                self.progress.job_count += 1;
             }
-            SearchResponse::Finished(answer) => self.answer = Some(answer),
+            SearchResponse::Finished(answer) => return Some(answer),
         }
-    }
-
-    /// The number of tasks that the foremost worker has completed.
-    pub fn task_count(&self) -> usize {
-        self.task_count
-    }
-
-    /// The answer, once a worker has finished.
-    pub fn answer(&self) -> Option<&Result<String, String>> {
-        self.answer.as_ref()
+        None
     }
 }

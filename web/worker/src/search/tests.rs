@@ -1,59 +1,34 @@
-//! A search gives the same answer on any number of workers. Threads stand in for them.
+//! A search gives the same answer on any number of workers.
 
-use std::sync::mpsc::{self, Receiver, Sender};
-use std::thread;
+use std::cell::RefCell;
 
-use netsplit_analysis::executor::Serial;
-use netsplit_worker::search::{Channel, Coordinator, Replica, SearchRequest, SearchResponse};
+use netsplit_analysis::executor::{Serial, block_on};
+use serde_json::json;
 
 use super::*;
 
-struct Worker(usize, Sender<(usize, SearchResponse)>, Receiver<SearchRequest>);
-
-impl Channel for Worker {
-    fn send(&self, response: SearchResponse) {
-        self.1.send((self.0, response)).expect("the page listens until all have finished");
-    }
-
-    fn receive(&self) -> Option<SearchRequest> {
-        self.2.recv().ok()
-    }
+thread_local! {
+    static REPORTS: RefCell<Vec<SearchResponse>> = RefCell::default();
 }
 
-/// Checks the answers of three workers, of which the last starts only once another has finished. Returns the answer.
-fn shared(search: &Search) -> String {
-    let expected = run(search, &Serial);
-    let mut coordinator = Coordinator::new(search.clone(), 3);
-    let (to_page, responses) = mpsc::channel();
-    let start = |index| {
-        let (to_worker, requests) = mpsc::channel();
-        let worker = Worker(index, to_page.clone(), requests);
-        thread::spawn(move || Replica::serve(&worker, run));
-        to_worker
-    };
-    let workers = [0, 1, 2].map(start);
-    drop(to_page);
-    let (mut idle, mut task_counts, mut answer_count) = (vec![0, 1], [0; 3], 0);
-    while answer_count < 3 {
-        idle.retain(|it| coordinator.next(*it).is_none_or(|next| workers[*it].send(next).is_err()));
-        let (worker, response) = responses.recv().expect("a worker is left");
-        match &response {
-            SearchResponse::Progress(_) => {}
-            SearchResponse::Batch { .. } => idle.push(worker),
-            SearchResponse::Task { .. } => {
-                task_counts[worker] += 1;
-                idle.push(worker);
-            }
-            SearchResponse::Finished(answer) => {
-                assert_eq!(*answer, expected, "worker {worker}");
-                answer_count += 1;
-                idle.extend((answer_count == 1).then_some(2));
-            }
+/// Checks the answer of three workers, of which the leader gets a job last. Returns it, and what they reported on the way.
+fn shared(search: &Search) -> (String, SearchProgress) {
+    let mut dispatcher = Dispatcher::new(search.clone(), 3);
+    let mut workers: [SearchWorker; 3] = Default::default();
+    let mut job_counts = [0; 3];
+    let answer = (0..3).rev().cycle().find_map(|index| {
+        let request = dispatcher.next(index)?;
+        job_counts[index] += usize::from(matches!(request, SearchRequest::Job(..)));
+        let response =
+            workers[index].execute(request, |it| REPORTS.with_borrow_mut(|all| all.push(it)));
+        if let Some(SearchResponse::Outcome(_, outcome)) = &response {
+            assert_ne!(*outcome, Packed::of(&None::<()>), "worker {index} has refused a job");
         }
-        coordinator.take(response);
-    }
-    assert!(task_counts[0] + task_counts[1] > 1 && task_counts[2] == 0, "{task_counts:?}");
-    expected.expect("the design is valid")
+        REPORTS.take().into_iter().chain(response).find_map(|it| dispatcher.take(it))
+    });
+    assert_eq!(answer, Some(block_on(answer::find(search, &Serial, &drop))));
+    assert!(!job_counts.contains(&0), "{job_counts:?}");
+    (answer.and_then(Result::ok).expect("the design is valid"), dispatcher.progress)
 }
 
 fn search(target: Target) -> Search {
@@ -75,10 +50,12 @@ fn search(target: Target) -> Search {
 
 #[test]
 fn workers_find_the_fix_that_one_finds() {
-    assert!(shared(&search(Target::Fix(None))).contains(r#""unfixed":[]"#));
+    assert!(shared(&search(Target::Fix(None))).0.contains(r#""unfixed":[]"#));
 }
 
 #[test]
 fn workers_find_the_changes_that_one_finds() {
-    assert!(shared(&search(Target::Changes(KnownResults::default()))).contains("gain"));
+    let (answer, progress) = shared(&search(Target::Changes(KnownResults::default())));
+    assert!(answer.contains("gain"));
+    assert_eq!(json!(progress.changes).to_string(), answer, "each change was reported on the way");
 }

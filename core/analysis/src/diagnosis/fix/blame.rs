@@ -15,7 +15,7 @@ const MIN_SEEDS: usize = 2;
 
 /// Blames a setting that `fix` has to change for the target at `index`, or another whose retuning is enough. `tried` are the candidates that have
 /// already run.
-pub(super) fn blame(
+pub(super) async fn blame(
     trials: &Trials<'_>,
     index: usize,
     fix: Option<&TestedFix>,
@@ -23,37 +23,56 @@ pub(super) fn blame(
     tried: &[Candidate],
 ) -> Option<Sentence> {
     let trial = trials.unchanged().marks[index].weakness;
-    fix.and_then(|fix| in_fix(trials, index, fix, trial))
-        .or_else(|| beside_fix(trials, index, trial, tried))
-        .or_else(|| in_partial_fix(trials, index, partial_fix?, trial))
+    if let Some(fix) = fix
+        && let Some(sentence) = in_fix(trials, index, fix, trial).await
+    {
+        return Some(sentence);
+    }
+    match beside_fix(trials, index, trial, tried).await {
+        None => in_partial_fix(trials, index, partial_fix?, trial).await,
+        sentence => sentence,
+    }
 }
 
 /// True if the design `with` is better than `without` on the first seeds on which that misses the target.
 ///
 /// Any change shifts the timing of a run, so on one seed it may merely have changed who wins an election.
-fn holds_on_seeds(
+async fn holds_on_seeds(
     trials: &Trials<'_>,
     index: usize,
     designs: [&Candidate; 2],
     first: Trial,
 ) -> bool {
     let target = &trials.goal.targets[index];
-    let gains = (0..MAX_SEEDS).filter_map(|offset| {
+    let mut gains = Vec::new();
+    for offset in 0..MAX_SEEDS {
         let trial = Trial::as_written(first.seed.wrapping_add(offset));
-        let without = trials.run(designs[0], trial).filter(|it| target.gap(&it.runs[0]) > 0.0)?;
-        let with = &trials.run(designs[1], trial)?.runs[0];
-        Some(target.gap(with) <= 0.0 || target.check.is_clearly_better(with, &without.runs[0]))
-    });
-    let gains: Vec<_> = gains.take(MIN_SEEDS + 1).collect();
+        if gains.len() <= MIN_SEEDS
+            && let Some(without) = trials.run(designs[0], trial).await
+            && target.gap(&without.runs[0]) > 0.0
+            && let Some(with) = trials.run(designs[1], trial).await
+        {
+            let [with, without] = [&with.runs[0], &without.runs[0]];
+            gains.push(target.gap(with) <= 0.0 || target.check.is_clearly_better(with, without));
+        }
+    }
     gains.len() >= MIN_SEEDS && !gains.contains(&false)
 }
 
-fn in_fix(trials: &Trials<'_>, index: usize, fix: &TestedFix, trial: Trial) -> Option<Sentence> {
-    let blames = fix.candidate.steps.iter().enumerate().filter_map(|(position, step)| {
-        let sentence = retune::words::blame(trials, step)?;
+async fn in_fix(
+    trials: &Trials<'_>,
+    index: usize,
+    fix: &TestedFix,
+    trial: Trial,
+) -> Option<Sentence> {
+    let mut blames = Vec::new();
+    for (position, step) in fix.candidate.steps.iter().enumerate() {
+        let Some(sentence) = retune::words::blame(trials, step) else { continue };
         let rest = fix.candidate.without(position).unwrap_or_default();
-        holds_on_seeds(trials, index, [&rest, &fix.candidate], trial).then_some(sentence)
-    });
+        if holds_on_seeds(trials, index, [&rest, &fix.candidate], trial).await {
+            blames.push(sentence);
+        }
+    }
     let blames = distinct(blames);
     // If it takes more changes than these, no single setting is the mistake.
     let max_count = if fix.marks[index].grade >= Grade::Lasting { 2 } else { 1 };
@@ -61,7 +80,7 @@ fn in_fix(trials: &Trials<'_>, index: usize, fix: &TestedFix, trial: Trial) -> O
 }
 
 /// A setting of the measured mechanism is at fault if its retuning alone helps most.
-fn in_partial_fix(
+async fn in_partial_fix(
     trials: &Trials<'_>,
     index: usize,
     candidate: &Candidate,
@@ -72,27 +91,35 @@ fn in_partial_fix(
     (*safeguards == candidate.guarantees().steps).then_some(())?;
     let is_suspect = step.retuning()?.is_relevant && candidate.class() == Class::Policy;
     let sentence = is_suspect.then(|| retune::words::blame(trials, step))??;
-    holds_on_seeds(trials, index, [&Candidate::default(), candidate], trial).then_some(sentence)
+    holds_on_seeds(trials, index, [&Candidate::default(), candidate], trial)
+        .await
+        .then_some(sentence)
 }
 
 /// A wrong setting can pass too, so this one must belong to the measured mechanism, or fail without any fault, and its new value must last.
-fn beside_fix(
+async fn beside_fix(
     trials: &Trials<'_>,
     index: usize,
     trial: Trial,
     tried: &[Candidate],
 ) -> Option<Sentence> {
     let target = &trials.goal.targets[index];
-    let failing = trials.run(&Candidate::default(), trial)?;
-    candidates(trials, &target.check, &failing, None).iter().find_map(|candidate| {
+    let failing = trials.run_unchanged(trial).await?;
+    let suspicion = |candidate: &Candidate| {
         let step = candidate.steps.first()?;
         let is_suspect = step.retuning()?.is_relevant || !trials.restraint.is_healthy;
-        let sentence = is_suspect.then(|| retune::words::blame(trials, step))??;
-        let passes = (tried.contains(candidate) || trials.reruns.can_afford(1, 1.0))
-            && trials.meets(target, candidate, trial);
-        let tested = passes.then(|| trials.test(candidate, index + 1))??;
-        (tested.marks[index].grade >= Grade::Lasting
-            && holds_on_seeds(trials, index, [&Candidate::default(), candidate], trial))
-        .then_some(sentence)
-    })
+        is_suspect.then(|| retune::words::blame(trials, step))?
+    };
+    for candidate in &candidates(trials, &target.check, &failing, None) {
+        if let Some(sentence) = suspicion(candidate)
+            && (tried.contains(candidate) || trials.reruns.can_afford(1, 1.0))
+            && trials.meets(target, candidate, trial).await
+            && let Some(tested) = trials.test(candidate, index + 1).await
+            && tested.marks[index].grade >= Grade::Lasting
+            && holds_on_seeds(trials, index, [&Candidate::default(), candidate], trial).await
+        {
+            return Some(sentence);
+        }
+    }
+    None
 }

@@ -15,26 +15,27 @@ const TOLERANCE: f64 = 0.1;
 const MAX_CONFIRMATIONS: usize = 3;
 
 /// The best of `probes` that also helps on the other seeds, and does no harm. Each comes with its gap in `trial`, in the order of the search.
-pub(super) fn best(
+pub(super) async fn best(
     trials: &Trials<'_>,
     target: &Target<'_>,
     trial: Trial,
     mut probes: Vec<(f64, Candidate)>,
 ) -> Option<Candidate> {
-    let whole_gap = target.gap(&trials.run(&Candidate::default(), trial)?.runs[0]);
+    let whole_gap = target.gap(&trials.run_unchanged(trial).await?.runs[0]);
     probes.retain(|(gap, _)| *gap <= MAX_REMAINING_RATIO * whole_gap);
     for _ in 0..MAX_CONFIRMATIONS {
         let least = probes.iter().map(|(gap, _)| *gap).reduce(f64::min)?;
         let limit = (least + TOLERANCE * whole_gap).min(MAX_REMAINING_RATIO * whole_gap);
         let (_, mut candidate) = probes.remove(probes.iter().position(|(gap, _)| *gap <= limit)?);
         for index in (0..candidate.steps.len()).rev() {
-            let is_as_good = |fewer: &Candidate| {
-                trials.clean_gap(target, fewer, trial).is_some_and(|gap| gap <= limit)
-            };
-            candidate = candidate.without(index).filter(is_as_good).unwrap_or(candidate);
+            if let Some(fewer) = candidate.without(index)
+                && trials.clean_gap(target, &fewer, trial).await.is_some_and(|gap| gap <= limit)
+            {
+                candidate = fewer;
+            }
         }
         let safe = with_safe_failover(trials, &candidate).unwrap_or_else(|| candidate.clone());
-        if helps_on_every_seed(trials, target, &safe) {
+        if helps_on_every_seed(trials, target, &safe).await {
             return Some(safe);
         }
         probes.retain(|(_, other)| !candidate.steps.iter().all(|step| other.steps.contains(step)));
@@ -43,17 +44,23 @@ pub(super) fn best(
 }
 
 /// It must gain more than it costs. False also for a change that passes on every seed: the search has rejected it for another reason.
-fn helps_on_every_seed(trials: &Trials<'_>, target: &Target<'_>, candidate: &Candidate) -> bool {
-    let Some([before, after]) = trials.run_if_sound(candidate) else {
+async fn helps_on_every_seed(
+    trials: &Trials<'_>,
+    target: &Target<'_>,
+    candidate: &Candidate,
+) -> bool {
+    let Some([before, after]) = trials.run_if_sound(candidate).await else {
         return false;
     };
     let pairs = before.runs.iter().zip(&after.runs);
     let net_gain: f64 = pairs.map(|(old, new)| new.against(old).net_gain()).sum();
     let mut still_fails = false;
-    let helps = before.runs.iter().all(|run| {
-        let gap = trials.clean_gap(target, candidate, Trial::as_written(run.seed));
+    for run in &before.runs {
+        let gap = trials.clean_gap(target, candidate, Trial::as_written(run.seed)).await;
         still_fails |= gap > Some(0.0);
-        gap.is_some_and(|gap| gap <= 0.0 || gap < target.gap(run))
-    });
-    helps && still_fails && net_gain >= 0.0
+        if !gap.is_some_and(|gap| gap <= 0.0 || gap < target.gap(run)) {
+            return false;
+        }
+    }
+    still_fails && net_gain >= 0.0
 }

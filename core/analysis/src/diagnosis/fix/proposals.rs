@@ -20,7 +20,7 @@ const MIN_EVENTS: f64 = 5e5;
 
 /// A change that meets a goal, or helps most with it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(crate) struct Proposal {
+pub struct Proposal {
     /// The change as imperative sentences.
     pub(crate) text: Sentence,
     /// Its arguments of `--set`.
@@ -30,11 +30,15 @@ pub(crate) struct Proposal {
 impl Proposal {
     /// Searches for a change that meets the first target of `goal`, which `failing` misses. Bulkheads on all calls of a node follow, since they
     /// may protect more than this incident needs.
-    pub(crate) fn all(goal: &Goal<'_>, failing: &Sample, simulator: &Simulator<'_>) -> Vec<Self> {
+    pub(crate) async fn all(
+        goal: &Goal<'_>,
+        failing: &Sample,
+        simulator: &Simulator<'_>,
+    ) -> Vec<Self> {
         let events = (RUN_BUDGET * failing.runs[0].events as f64).max(MIN_EVENTS);
         let budget = Budget::of(events.min(simulator.event_budget()));
-        let reruns = Reruns::new(simulator, budget, failing);
-        let Findings { search, trials, .. } = diagnose(goal, failing, &reruns);
+        let reruns = Reruns::new(simulator, budget, failing.runs[0].events);
+        let Findings { search, trials, .. } = diagnose(goal, failing, &reruns).await;
         let fix = search.fix_of(0).map(|fix| &fix.candidate).or_else(|| search.partial_fix_of(0));
         let safe = trials.as_ref().zip(fix).and_then(|(trials, it)| with_safe_failover(trials, it));
         let fix = safe.as_ref().or(fix);

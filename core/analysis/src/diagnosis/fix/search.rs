@@ -81,7 +81,7 @@ impl SearchResult {
     }
 }
 
-pub(crate) fn search(trials: &Trials<'_>) -> SearchResult {
+pub(crate) async fn search(trials: &Trials<'_>) -> SearchResult {
     let targets = &trials.goal.targets;
     let required_count = targets.partition_point(|target| !target.is_optional());
     let mut search = Search {
@@ -93,14 +93,14 @@ pub(crate) fn search(trials: &Trials<'_>) -> SearchResult {
         crowded: Vec::new(),
     };
     let mut result = SearchResult {
-        fixes: [required_count, targets.len()].map(|count| search.extend_to(count)).into(),
+        fixes: vec![search.extend_to(required_count).await, search.extend_to(targets.len()).await],
         trigger_setting: trials.incident.slider_path(),
         ..SearchResult::default()
     };
     for index in 0..targets.len() {
         if result.fix_of(index).is_none() && search.crowded.contains(&index) {
             search.best = trials.unchanged();
-            search.fix(&[index]);
+            search.fix(&[index]).await;
             // One change for all is better than two.
             let is_met = |other: usize| search.best.marks[other].grade > Grade::Missed;
             let serves_all =
@@ -110,8 +110,10 @@ pub(crate) fn search(trials: &Trials<'_>) -> SearchResult {
                 .insert(if serves_all { 0 } else { result.fixes.len() }, search.best.clone());
         }
     }
-    result.notes =
-        (0..targets.len()).map(|index| search.notes(index, result.fix_of(index))).collect();
+    for index in 0..targets.len() {
+        let notes = search.notes(index, result.fix_of(index)).await;
+        result.notes.push(notes);
+    }
     SearchResult { tried_count: search.tried.len(), ..result }
 }
 
@@ -140,26 +142,28 @@ struct Climb {
 }
 
 impl Search<'_> {
-    fn notes(&self, index: usize, fix: Option<&TestedFix>) -> Notes {
+    async fn notes(&self, index: usize, fix: Option<&TestedFix>) -> Notes {
         let trials = self.trials;
         let (target, trial) =
             (&trials.goal.targets[index], trials.unchanged().marks[index].weakness);
-        let probes = fix.is_none().then(|| self.probes[index].clone());
-        let partial_fix = probes.and_then(|probes| mitigation::best(trials, target, trial, probes));
+        let mut notes = Notes::default();
+        if fix.is_none() {
+            let probes = self.probes[index].clone();
+            notes.partial_fix = mitigation::best(trials, target, trial, probes).await;
+        }
         // Only a goal without known triggers is explained.
-        if trials.goal.triggers.is_some() {
-            return Notes { partial_fix, ..Notes::default() };
+        if trials.goal.triggers.is_none() {
+            if let Some(passing) = self.passing[index].as_ref().filter(|_| fix.is_none()) {
+                let reason = trials.refusal(index, passing).await;
+                notes.refused = reason.map(|reason| (passing.clone(), reason));
+            }
+            notes.blame = blame(trials, index, fix, notes.partial_fix.as_ref(), &self.tried).await;
         }
-        let passing = self.passing[index].clone().filter(|_| fix.is_none());
-        Notes {
-            refused: passing.and_then(|it| trials.refusal(index, &it).map(|reason| (it, reason))),
-            blame: blame(trials, index, fix, partial_fix.as_ref(), &self.tried),
-            partial_fix,
-        }
+        notes
     }
 
     /// Adds to the best fix, so that it meets as many of the first `count` targets as possible.
-    fn extend_to(&mut self, count: usize) -> TestedFix {
+    async fn extend_to(&mut self, count: usize) -> TestedFix {
         let trials = self.trials;
         let added = self.best.marks.len()..count;
         if added.is_empty() {
@@ -167,16 +171,16 @@ impl Search<'_> {
         }
         self.best.marks.extend(&trials.unchanged().marks[added.clone()]);
         if !self.best.candidate.steps.is_empty()
-            && let Some(tested) = trials.test(&self.best.candidate, count)
+            && let Some(tested) = trials.test(&self.best.candidate, count).await
         {
             self.best = tested;
         }
-        self.fix(&added.collect::<Vec<_>>());
+        self.fix(&added.collect::<Vec<_>>()).await;
         self.best.clone()
     }
 
     /// Improves the best fix for the targets with these indices.
-    fn fix(&mut self, indices: &[usize]) {
+    async fn fix(&mut self, indices: &[usize]) {
         // Guarantees come first, because they change what the other targets need.
         let (correctness, others): (Vec<usize>, Vec<usize>) = indices
             .iter()
@@ -185,35 +189,35 @@ impl Search<'_> {
             for index in correctness.iter().chain(&others) {
                 if self.best.marks[*index].grade < enough {
                     let old = self.best.candidate.clone();
-                    self.improve(*index, max_class);
+                    self.improve(*index, max_class).await;
                     // A needless step would take a node from the next target.
                     if self.best.candidate != old {
-                        self.prune();
+                        self.prune().await;
                     }
                 }
             }
         }
         for index in others {
-            self.correct_own_setting(index);
+            self.correct_own_setting(index).await;
         }
-        self.protect_writes();
+        self.protect_writes().await;
     }
 
     /// A design with an SLO against lost writes gets no earlier failover that could lose them.
-    fn protect_writes(&mut self) -> Option<()> {
+    async fn protect_writes(&mut self) -> Option<()> {
         let goals = &self.trials.failing.plan.goals;
         goals.iter().find(|(_, goal)| Family::of(goal.id()) == Family::DataLoss)?;
         let safe = with_safe_failover(self.trials, &self.best.candidate)?;
-        let tested = self.trials.test(&safe, self.best.marks.len())?;
+        let tested = self.trials.test(&safe, self.best.marks.len()).await?;
         self.best = self.keeps_grades(&tested, Grade::AsWritten).then_some(tested)?;
         Some(())
     }
 
     /// A machine hides a setting that prolongs the harm, until the next incident. So a fix that adds one first lowers the setting that helps most.
-    fn correct_own_setting(&mut self, index: usize) -> Option<()> {
+    async fn correct_own_setting(&mut self, index: usize) -> Option<()> {
         let (trials, best) = (self.trials, &self.best.candidate);
         let trial = trials.unchanged().marks[index].weakness;
-        let whole_gap = trials.goal.targets[index].gap(&trials.run_with(&[], trial)?.runs[0]);
+        let whole_gap = trials.goal.targets[index].gap(&trials.run_with(&[], trial).await?.runs[0]);
         let helpful = self.probes[index].iter().filter(|(gap, candidate)| {
             *gap <= PROGRESS_RATIO * whole_gap
                 && matches!(&candidate.steps[..], [step] if step.lowers_own_setting())
@@ -224,12 +228,12 @@ impl Search<'_> {
             .and(best)
             .filter(|_| is_new && best.adds_machines() && trials.incident.has_trigger())?;
         let both = Some(both).filter(|it| it.nodes().len() <= trials.restraint.max_nodes)?;
-        let tested = trials.test(&both, self.best.marks.len())?;
+        let tested = trials.test(&both, self.best.marks.len()).await?;
         self.best = self.keeps_grades(&tested, Grade::Robust).then_some(tested)?;
         Some(())
     }
 
-    fn improve(&mut self, index: usize, max_class: Class) {
+    async fn improve(&mut self, index: usize, max_class: Class) {
         let climb = Climb { index, max_class };
         let mut attempt = Attempt {
             candidate: self.best.candidate.clone(),
@@ -237,7 +241,7 @@ impl Search<'_> {
         };
         for _ in 0..MAX_ROUNDS {
             let had_fix = self.best.marks[index].grade > Grade::Missed;
-            let next = self.round(&climb, &attempt);
+            let next = Box::pin(self.round(&climb, &attempt)).await;
             // A fix that passes as written gets one more cure to make it last.
             match next.filter(|_| !had_fix && self.best.marks[index].grade < Grade::Lasting) {
                 Some(next) => attempt = next,
@@ -247,17 +251,18 @@ impl Search<'_> {
     }
 
     /// Tries each cure on top of `attempt`, keeps any better fix, and returns the attempt that came closest.
-    fn round(&mut self, climb: &Climb, attempt: &Attempt) -> Option<Attempt> {
+    async fn round(&mut self, climb: &Climb, attempt: &Attempt) -> Option<Attempt> {
         let trials = self.trials;
         let trial = attempt.trial;
         let target = &trials.goal.targets[climb.index];
-        let sample =
-            trials.reruns.can_continue().then(|| trials.run(&attempt.candidate, trial))??;
-        let side_effect = trials.broken_checks(&sample, trial).into_iter().next().map(Target::of);
+        trials.reruns.can_continue().then_some(())?;
+        let sample = trials.run(&attempt.candidate, trial).await?;
+        let broken = trials.broken_checks(&sample, trial).await;
+        let side_effect = broken.into_iter().next().map(Target::of);
         // The work that a guarantee damages may have a cure of its own too.
-        let damaged = match trials.added_harm(&attempt.candidate, &sample, trial) {
+        let damaged = match trials.added_harm(&attempt.candidate, &sample, trial).await {
             Some(Objection::Damages(Some(id), _)) => {
-                Some((id, trials.run_with(&[], trial)?.runs[0].metric_or_zero(id)))
+                Some((id, trials.run_with(&[], trial).await?.runs[0].metric_or_zero(id)))
             }
             _ => None,
         };
@@ -275,27 +280,27 @@ impl Search<'_> {
             if is_more_of_harm || !self.is_worth_trying(climb, addition) {
                 continue;
             }
-            self.prefetch(climb, attempt, &additions[position..]);
-            let candidate = self.combine(attempt, addition, climb.index);
+            self.prefetch(climb, attempt, &additions[position..]).await;
+            let candidate = self.combine(attempt, addition, climb.index).await;
             let Some(candidate) = candidate.filter(|it| !trials.restraint.outlasts_caller(it))
             else {
                 continue;
             };
-            let Some(probe) = self.probe(&candidate, climb.index, trial) else {
+            let Some(probe) = self.probe(&candidate, climb.index, trial).await else {
                 continue;
             };
-            let mut ratio = trials.gap(problem, &candidate, &probe, trial) / old_gap;
+            let mut ratio = trials.gap(problem, &candidate, &probe, trial).await / old_gap;
             let mut next = Attempt { candidate, trial };
             let is_guarantee = addition.class() == Class::Guarantee;
-            self.record(&next, climb.index);
-            let broken = trials.broken_checks(&probe, trial);
-            if trials.added_harm(&next.candidate, &probe, trial).is_some()
+            self.record(&next, climb.index).await;
+            let broken = trials.broken_checks(&probe, trial).await;
+            if trials.added_harm(&next.candidate, &probe, trial).await.is_some()
                 || broken.iter().any(|check| check.name != problem.check.name)
             {
                 // The side effect of a guarantee may have a cure of its own.
                 ratio = if is_guarantee && ratio <= 0.0 { PROGRESS_RATIO } else { ratio.max(1.0) };
             } else if ratio <= 0.0 {
-                let Some(weakness) = self.grade(&next.candidate, climb.index) else {
+                let Some(weakness) = self.grade(&next.candidate, climb.index).await else {
                     continue;
                 };
                 next.trial = weakness;
@@ -317,19 +322,19 @@ impl Search<'_> {
     }
 
     /// Once the search is a long one, the next additions will probably be needed too.
-    fn prefetch(&self, climb: &Climb, attempt: &Attempt, additions: &[Candidate]) {
+    async fn prefetch(&self, climb: &Climb, attempt: &Attempt, additions: &[Candidate]) {
         let restraint = &self.trials.restraint;
         if self.tried.len() >= MIN_TRIES_TO_PREFETCH {
             let wanted = additions.iter().filter(|it| self.is_worth_trying(climb, it));
             let combined = wanted.filter_map(|it| attempt.candidate.and(it)).filter(|it| {
                 it.nodes().len() <= restraint.max_nodes && !restraint.outlasts_caller(it)
             });
-            self.trials.prefetch(combined, attempt.trial);
+            self.trials.prefetch(combined, attempt.trial).await;
         }
     }
 
     /// Adds as much of `addition` as the limit on nodes allows, nearest to the fault first. A guarantee may be needed anywhere, so reruns choose its nodes.
-    fn combine(
+    async fn combine(
         &mut self,
         attempt: &Attempt,
         addition: &Candidate,
@@ -346,7 +351,7 @@ impl Search<'_> {
         let whole = whole?;
         let is_guarantee = addition.class() == Class::Guarantee;
         if is_guarantee {
-            trials.meets(target, &whole, attempt.trial).then_some(())?;
+            trials.meets(target, &whole, attempt.trial).await.then_some(())?;
             self.passing[index].get_or_insert(whole);
         }
         let mut nodes = addition.nodes();
@@ -356,7 +361,7 @@ impl Search<'_> {
         for node in nodes.into_iter().rev() {
             let fewer = kept.sparing(node);
             let candidate = base.and(&fewer).filter(|_| !fewer.steps.is_empty())?;
-            if !is_guarantee || trials.meets(target, &candidate, attempt.trial) {
+            if !is_guarantee || trials.meets(target, &candidate, attempt.trial).await {
                 if fits(&candidate) {
                     return Some(candidate);
                 }
@@ -367,7 +372,7 @@ impl Search<'_> {
     }
 
     /// Notes how close a candidate comes to the target at `index`, in case that gets no fix.
-    fn record(&mut self, attempt: &Attempt, index: usize) {
+    async fn record(&mut self, attempt: &Attempt, index: usize) {
         let trials = self.trials;
         let (target, candidate) = (&trials.goal.targets[index], &attempt.candidate);
         let trial = Trial::as_written(target.failing_seed(&trials.failing));
@@ -375,16 +380,16 @@ impl Search<'_> {
         if attempt.trial != trial || is_known || self.best.marks[index].grade > Grade::Missed {
             return;
         }
-        let Some(after) = trials.run(candidate, trial) else { return };
+        let Some(after) = trials.run(candidate, trial).await else { return };
         let gap = target.gap(&after.runs[0]);
         if gap <= 0.0 {
             self.passing[index].get_or_insert_with(|| candidate.clone());
         }
-        if trials.objection(target, candidate, &after, trial).is_none() {
+        if trials.objection(target, candidate, &after, trial).await.is_none() {
             self.probes[index].push((gap, candidate.clone()));
         } else if let Some(safe) = with_safe_failover(trials, candidate) {
             self.probes[index]
-                .extend(trials.clean_gap(target, &safe, trial).map(|gap| (gap, safe)));
+                .extend(trials.clean_gap(target, &safe, trial).await.map(|gap| (gap, safe)));
         }
     }
 
@@ -411,24 +416,25 @@ impl Search<'_> {
     }
 
     /// Runs a candidate; `None` if it is invalid, or cannot beat the best fix of the target at `index`.
-    fn probe(&mut self, candidate: &Candidate, index: usize, trial: Trial) -> Option<Sample> {
-        let sample = self.trials.run(candidate, trial)?;
+    async fn probe(&mut self, candidate: &Candidate, index: usize, trial: Trial) -> Option<Sample> {
+        let sample = self.trials.run(candidate, trial).await?;
         if !self.tried.contains(candidate) {
             self.tried.push(candidate.clone());
         }
         let best = self.best.marks[index];
         let may_be_better = best.grade == Grade::Missed
-            || self.meets(candidate, index, trial) && self.meets(candidate, index, best.weakness);
+            || self.meets(candidate, index, trial).await
+                && self.meets(candidate, index, best.weakness).await;
         may_be_better.then_some(sample)
     }
 
-    fn meets(&self, candidate: &Candidate, index: usize, trial: Trial) -> bool {
-        self.trials.meets(&self.trials.goal.targets[index], candidate, trial)
+    async fn meets(&self, candidate: &Candidate, index: usize, trial: Trial) -> bool {
+        self.trials.meets(&self.trials.goal.targets[index], candidate, trial).await
     }
 
     /// Keeps a candidate that is better for the target at `index`, and returns its weakness; `None` if it gives up another target.
-    fn grade(&mut self, candidate: &Candidate, index: usize) -> Option<Trial> {
-        let tested = self.trials.test(candidate, self.best.marks.len())?;
+    async fn grade(&mut self, candidate: &Candidate, index: usize) -> Option<Trial> {
+        let tested = self.trials.test(candidate, self.best.marks.len()).await?;
         let mark = tested.marks[index];
         if mark.grade > self.best.marks[index].grade {
             self.best = self.keeps_grades(&tested, Grade::Lasting).then_some(tested)?;
@@ -446,19 +452,15 @@ impl Search<'_> {
     }
 
     /// Drops each step that the fix does not need, the last first.
-    fn prune(&mut self) {
+    async fn prune(&mut self) {
         let mut index = self.best.candidate.steps.len();
-        let unchanged = self.trials.unchanged();
         while index > 0 {
             index -= 1;
-            let still_passes = |fewer: &Candidate| {
-                let mut marks = self.best.marks.iter().zip(&unchanged.marks).enumerate();
-                marks.all(|(target, (mark, first))| {
-                    mark.grade == Grade::Missed || self.meets(fewer, target, first.weakness)
-                })
-            };
-            let fewer = self.best.candidate.without(index).filter(still_passes);
-            let tested = fewer.and_then(|fewer| self.trials.test(&fewer, self.best.marks.len()));
+            let Some(fewer) = self.best.candidate.without(index) else { continue };
+            if !self.still_passes(&fewer).await {
+                continue;
+            }
+            let tested = self.trials.test(&fewer, self.best.marks.len()).await;
             if let Some(tested) = tested.filter(|tested| self.keeps_grades(tested, Grade::Robust)) {
                 // The safeguards of a retry go with it.
                 if self.best.candidate.adds_retries() && !tested.candidate.adds_retries() {
@@ -467,5 +469,16 @@ impl Search<'_> {
                 self.best = tested;
             }
         }
+    }
+
+    /// True if a candidate meets each target that the best fix meets, in the trial that the design first missed.
+    async fn still_passes(&self, candidate: &Candidate) -> bool {
+        let firsts = self.trials.unchanged().marks;
+        for (index, (mark, first)) in self.best.marks.iter().zip(firsts).enumerate() {
+            if mark.grade > Grade::Missed && !self.meets(candidate, index, first.weakness).await {
+                return false;
+            }
+        }
+        true
     }
 }

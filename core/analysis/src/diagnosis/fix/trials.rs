@@ -101,7 +101,7 @@ pub(crate) struct Trials<'a> {
 }
 
 impl<'a> Trials<'a> {
-    pub(crate) fn new(
+    pub(crate) async fn new(
         goal: &'a Goal<'a>,
         failing: &Sample,
         triggers: &[String],
@@ -116,10 +116,11 @@ impl<'a> Trials<'a> {
                 && with_settings(&failing.document, &settings)
                     .is_ok_and(|harder| runner::plan(&harder).is_ok())
         });
-        let calm = incident
-            .has_trigger()
-            .then(|| with_settings(&failing.document, &incident.removals()).ok());
-        let calm = calm.flatten().and_then(|calm| reruns.run(&calm, failing.runs[0].seed));
+        let calm = if incident.has_trigger() {
+            reruns.run_with(&failing.document, &incident.removals(), failing.runs[0].seed).await
+        } else {
+            None
+        };
         let is_healthy = calm.is_some_and(|calm| {
             calm.runs[0].objectives.iter().all(|slo| slo.holds != CheckOutcome::No)
         });
@@ -150,53 +151,65 @@ impl<'a> Trials<'a> {
     }
 
     /// Runs the design with settings that are no candidate; `None` if it is invalid.
-    pub(super) fn run_with(&self, settings: &[(String, Value)], trial: Trial) -> Option<Sample> {
-        self.reruns.run(&with_settings(self.design(), settings).ok()?, trial.seed)
+    pub(super) async fn run_with(
+        &self,
+        settings: &[(String, Value)],
+        trial: Trial,
+    ) -> Option<Sample> {
+        self.reruns.run_with(self.design(), settings, trial.seed).await
     }
 
-    pub(super) fn meets(&self, target: &Target<'_>, candidate: &Candidate, trial: Trial) -> bool {
-        self.run(candidate, trial).is_some_and(|sample| target.gap(&sample.runs[0]) <= 0.0)
+    pub(super) async fn meets(
+        &self,
+        target: &Target<'_>,
+        candidate: &Candidate,
+        trial: Trial,
+    ) -> bool {
+        self.run(candidate, trial).await.is_some_and(|sample| target.gap(&sample.runs[0]) <= 0.0)
     }
 
     /// The distance of a candidate from a target; `None` if it makes anything else worse.
-    pub(super) fn clean_gap(
+    pub(super) async fn clean_gap(
         &self,
         target: &Target<'_>,
         candidate: &Candidate,
         trial: Trial,
     ) -> Option<f64> {
-        let after = self.run(candidate, trial)?;
+        let after = self.run(candidate, trial).await?;
         self.objection(target, candidate, &after, trial)
+            .await
             .is_none()
             .then(|| target.gap(&after.runs[0]))
     }
 
     /// What a candidate's run makes worse, if anything.
-    pub(super) fn objection(
+    pub(super) async fn objection(
         &self,
         target: &Target<'_>,
         candidate: &Candidate,
         after: &Sample,
         trial: Trial,
     ) -> Option<Objection> {
-        let hides = || self.gap(target, candidate, after, trial).is_infinite();
-        self.added_harm(candidate, after, trial)
-            .or_else(|| hides().then_some(Objection::HidesFailure))
-            .or_else(|| {
-                Some(Objection::Breaks(self.broken_checks(after, trial).into_iter().next()?.name))
-            })
+        if let Some(harm) = self.added_harm(candidate, after, trial).await {
+            Some(harm)
+        } else if self.gap(target, candidate, after, trial).await.is_infinite() {
+            Some(Objection::HidesFailure)
+        } else {
+            let broken = self.broken_checks(after, trial).await.into_iter().next()?;
+            Some(Objection::Breaks(broken.name))
+        }
     }
 
     /// The damaged work or the flood that a candidate adds to the design as written.
-    pub(super) fn added_harm(
+    pub(super) async fn added_harm(
         &self,
         candidate: &Candidate,
         after: &Sample,
         trial: Trial,
     ) -> Option<Objection> {
         let may_dead_letter = candidate.applies(Cure::DeadLetterQueue);
-        let before = (trial.severity == Severity::AsWritten)
-            .then(|| self.run(&Candidate::default(), trial))??;
+        (trial.severity == Severity::AsWritten).then_some(())?;
+        let before = self.run_unchanged(trial).await?;
         added_harm(
             &before.runs[0],
             &after.runs[0],
@@ -218,8 +231,12 @@ impl<'a> Trials<'a> {
     }
 
     /// `None` if the design is invalid.
-    pub(super) fn run(&self, candidate: &Candidate, trial: Trial) -> Option<Sample> {
-        self.reruns.run(&self.scenario(candidate, trial.severity)?, trial.seed)
+    pub(super) async fn run(&self, candidate: &Candidate, trial: Trial) -> Option<Sample> {
+        self.reruns.run(&self.scenario(candidate, trial.severity)?, trial.seed).await
+    }
+
+    pub(super) async fn run_unchanged(&self, trial: Trial) -> Option<Sample> {
+        self.run(&Candidate::default(), trial).await
     }
 
     fn scenario(&self, candidate: &Candidate, severity: Severity) -> Option<Document> {
@@ -228,13 +245,13 @@ impl<'a> Trials<'a> {
     }
 
     /// Runs the next candidate, and those that may follow it on idle cores.
-    pub(super) fn prefetch(&self, candidates: impl Iterator<Item = Candidate>, trial: Trial) {
+    pub(super) async fn prefetch(&self, candidates: impl Iterator<Item = Candidate>, trial: Trial) {
         let mut designs = candidates.filter_map(|it| self.scenario(&it, trial.severity));
-        self.reruns.simulator.prefetch(&mut designs, trial.seed);
+        self.reruns.simulator.prefetch(&mut designs, trial.seed).await;
     }
 
     /// The distance of a candidate's run from a target. It is infinite if the candidate only trades the failure for a worse one.
-    pub(super) fn gap(
+    pub(super) async fn gap(
         &self,
         target: &Target<'_>,
         candidate: &Candidate,
@@ -244,71 +261,85 @@ impl<'a> Trials<'a> {
         let is_honest = trial.severity != Severity::AsWritten
             || candidate.steps.is_empty()
             || self
-                .run(&Candidate::default(), trial)
+                .run_unchanged(trial)
+                .await
                 .is_some_and(|before| !hides_failure(&target.check, &before.runs[0], after));
         if is_honest { target.gap(&after.runs[0]) } else { f64::INFINITY }
     }
 
     /// The checks that are worse in a run than without the change. Under a harder trigger, only new failures of correctness count.
-    pub(super) fn broken_checks(&self, after: &Sample, trial: Trial) -> Vec<Check> {
+    pub(super) async fn broken_checks(&self, after: &Sample, trial: Trial) -> Vec<Check> {
         let run = &after.runs[0];
-        let is_worse_than = |check: &Check, trial| {
-            self.run(&Candidate::default(), trial)
-                .is_none_or(|before| check.has_regressed(&before.runs[0], run))
+        let is_worse_than = async |check: &Check, trial| {
+            let before = self.run_unchanged(trial).await;
+            before.is_none_or(|before| check.has_regressed(&before.runs[0], run))
         };
-        let mut checks = Check::unmet_in(after);
-        checks.retain(|check| {
+        let mut broken = Vec::new();
+        for check in Check::unmet_in(after) {
             let fails = check.outcome(run) == Some(CheckOutcome::No);
             let counts = match trial.severity {
                 Severity::AsWritten => fails || check.slo_index.is_some(),
                 Severity::Longer | Severity::Stronger => fails && check.is_about_data(),
             };
-            counts
-                && is_worse_than(check, Trial::as_written(trial.seed))
-                && is_worse_than(check, trial)
-        });
-        checks
+            if counts
+                && is_worse_than(&check, Trial::as_written(trial.seed)).await
+                && is_worse_than(&check, trial).await
+            {
+                broken.push(check);
+            }
+        }
+        broken
     }
 
     /// Marks the first `target_count` targets; `None` if the candidate is unsound, or passes without a margin.
-    pub(super) fn test(&self, candidate: &Candidate, target_count: usize) -> Option<TestedFix> {
-        let [_, sample] = self.run_if_sound(candidate)?;
+    pub(super) async fn test(
+        &self,
+        candidate: &Candidate,
+        target_count: usize,
+    ) -> Option<TestedFix> {
+        let [_, sample] = Box::pin(self.run_if_sound(candidate)).await?;
         let targets = &self.goal.targets[..target_count];
-        let marks = targets.iter().map(|target| self.mark(target, candidate, &sample));
-        let marks = marks.collect::<Option<Vec<_>>>()?;
+        let mut marks = Vec::new();
+        for target in targets {
+            marks.push(Box::pin(self.mark(target, candidate, &sample)).await?);
+        }
         let [raised, _] = self.restraint.without_margins(candidate);
-        let has_margin = |target: &Target<'_>| {
-            let tight = with_settings(&sample.document, &raised).ok();
-            let run =
-                tight.and_then(|tight| self.reruns.run(&tight, target.failing_seed(&self.failing)));
-            run.is_none_or(|run| target.gap(&run.runs[0]) <= 0.0)
-        };
-        let mut met = targets.iter().zip(&marks).filter(|(_, mark)| mark.grade > Grade::Missed);
-        (raised.is_empty() || met.all(|(target, _)| has_margin(target)))
-            .then(|| TestedFix { candidate: candidate.clone(), marks })
+        for (target, mark) in targets.iter().zip(&marks) {
+            if mark.grade > Grade::Missed && !raised.is_empty() {
+                let seed = target.failing_seed(&self.failing);
+                let tight = self.reruns.run_with(&sample.document, &raised, seed).await;
+                tight.is_none_or(|run| target.gap(&run.runs[0]) <= 0.0).then_some(())?;
+            }
+        }
+        Some(TestedFix { candidate: candidate.clone(), marks })
     }
 
     /// The runs without and with a candidate, on all seeds; `None` if it is invalid or has a flaw.
-    pub(super) fn run_if_sound(&self, candidate: &Candidate) -> Option<[Sample; 2]> {
-        let design =
-            candidate.apply_to(self.design()).filter(|it| self.flaw(candidate, it).is_none())?;
-        let run = |design| self.reruns.simulator.run_all_seeds(design).ok();
-        Some([run(self.design())?, run(&design)?])
+    pub(super) async fn run_if_sound(&self, candidate: &Candidate) -> Option<[Sample; 2]> {
+        let design = candidate.apply_to(self.design())?;
+        self.flaw(candidate, &design).await.is_none().then_some(())?;
+        let simulator = self.reruns.simulator;
+        let before = simulator.run_all_seeds(self.design()).await.ok()?;
+        Some([before, simulator.run_all_seeds(&design).await.ok()?])
     }
 
     /// What is wrong with `design`, which has the candidate, whatever the incident. It is a clause that follows "but".
-    fn flaw(&self, candidate: &Candidate, design: &Document) -> Option<Sentence> {
+    async fn flaw(&self, candidate: &Candidate, design: &Document) -> Option<Sentence> {
         if count_missing_guarantees(design) > count_missing_guarantees(self.design()) {
             Some("it gives up a guarantee on data".into())
         } else if self.restraint.outlasts_caller(candidate) {
             Some("a call then outlasts the timeout of its caller".into())
         } else {
-            self.harm_without_incident(candidate, design)
+            self.harm_without_incident(candidate, design).await
         }
     }
 
     /// The work that a candidate fails when there is no incident, or nearly does. The price of a guarantee, such as an aborted transaction, is only a cost.
-    fn harm_without_incident(&self, candidate: &Candidate, design: &Document) -> Option<Sentence> {
+    async fn harm_without_incident(
+        &self,
+        candidate: &Candidate,
+        design: &Document,
+    ) -> Option<Sentence> {
         let guarantees = candidate.guarantees();
         if guarantees == *candidate {
             return None;
@@ -316,20 +347,21 @@ impl<'a> Trials<'a> {
         let [_, lowered] = self.restraint.without_margins(candidate);
         let tight = with_settings(design, &lowered).ok().filter(|it| runner::plan(it).is_ok());
         let (seed, removals) = (self.failing.runs[0].seed, self.incident.removals());
-        let calm =
-            |design: &Document| self.reruns.run(&with_settings(design, &removals).ok()?, seed);
+        let calm = async |design: &Document| self.reruns.run_with(design, &removals, seed).await;
         let base = guarantees.apply_to(self.design())?;
-        let before = calm(&base)?;
-        let failed = |design| failed_work(&before, &calm(design)?).into_iter().next();
-        if let Some(victim) = failed(tight.as_ref().unwrap_or(design)) {
-            let verb =
-                if failed(design).is_some() { "then fail" } else { "then come close to failing" };
+        let before = calm(&base).await?;
+        let failed =
+            async |design: &Document| failed_work(&before, &calm(design).await?).into_iter().next();
+        if let Some(victim) = failed(tight.as_ref().unwrap_or(design)).await {
+            let fails = failed(design).await.is_some();
+            let verb = if fails { "then fail" } else { "then come close to failing" };
             return Some(sentence![work_noun(&victim), verb, "even without an incident"]);
         }
         // Work that arrives only during the incident has no calm run to vouch for it.
-        let mut victims =
-            failed_work(&self.reruns.run(&base, seed)?, &self.reruns.run(design, seed)?);
-        let flows = &calm(design)?.runs[0].harms().flows.clone();
+        let unchanged = self.reruns.run(&base, seed).await?;
+        let mut victims = failed_work(&unchanged, &self.reruns.run(design, seed).await?);
+        let after = calm(design).await?;
+        let flows = &after.runs[0].harms().flows;
         victims.retain(|victim| {
             flows.get(victim).is_none_or(|it| it.work.iter().all(|work| work.has_failed))
         });
@@ -337,35 +369,38 @@ impl<'a> Trials<'a> {
     }
 
     /// What a candidate makes worse when a node that it changes crashes, hangs or is slow.
-    pub(super) fn cost_in_table(&self, candidate: &Candidate) -> Option<Sentence> {
-        let mut known = self.table_costs.borrow_mut();
-        if known.iter().all(|(other, _)| other != candidate) {
-            let designs = [self.design(), &candidate.apply_to(self.design())?];
-            let seed = self.failing.runs[0].seed;
-            let cost = cost_in_rows(designs, &candidate.nodes(), seed, self.reruns.simulator);
-            known.push((candidate.clone(), cost));
+    pub(super) async fn cost_in_table(&self, candidate: &Candidate) -> Option<Sentence> {
+        if let Some((_, cost)) = self.table_costs.borrow().iter().find(|it| it.0 == *candidate) {
+            return cost.clone();
         }
-        known.iter().find(|(other, _)| other == candidate)?.1.clone()
+        let designs = [self.design(), &candidate.apply_to(self.design())?];
+        let seed = self.failing.runs[0].seed;
+        let cost = cost_in_rows(designs, &candidate.nodes(), seed, self.reruns.simulator).await;
+        self.table_costs.borrow_mut().push((candidate.clone(), cost.clone()));
+        cost
     }
 
     /// Why a candidate that meets the target at `index` in its first trial is no fix, as a clause that follows "but".
-    pub(super) fn refusal(&self, index: usize, candidate: &Candidate) -> Option<Sentence> {
+    pub(super) async fn refusal(&self, index: usize, candidate: &Candidate) -> Option<Sentence> {
         let target = &self.goal.targets[index];
-        let objection = |trial| {
-            let objection =
-                self.objection(target, candidate, &self.run(candidate, trial)?, trial)?;
-            Some(sentence!["only by", objection.words()])
+        let objection = async |trial| {
+            let after = self.run(candidate, trial).await?;
+            Some(sentence![
+                "only by",
+                self.objection(target, candidate, &after, trial).await?.words()
+            ])
         };
         let first = Trial::as_written(target.failing_seed(&self.failing));
-        if let Some(reason) =
-            self.flaw(candidate, &candidate.apply_to(self.design())?).or_else(|| objection(first))
-        {
+        if let Some(reason) = self.flaw(candidate, &candidate.apply_to(self.design())?).await {
+            return Some(reason);
+        }
+        if let Some(reason) = objection(first).await {
             return Some(reason);
         }
         if candidate.nodes().len() > self.restraint.max_nodes {
             return Some("it changes more than two nodes".into());
         }
-        let Some(tested) = self.test(candidate, index + 1) else {
+        let Some(tested) = self.test(candidate, index + 1).await else {
             return Some("it would fail with a quarter less time".into());
         };
         let Mark { grade, weakness } = tested.marks[index];
@@ -374,14 +409,21 @@ impl<'a> Trials<'a> {
             Severity::Longer | Severity::Stronger => {
                 sentence!["a check on data then fails", weakness.severity.condition()]
             }
-            Severity::AsWritten if !self.meets(target, candidate, weakness) => {
+            Severity::AsWritten if !self.meets(target, candidate, weakness).await => {
                 sentence!["not on seed", Quantity::number(weakness.seed.into())]
             }
-            Severity::AsWritten => objection(weakness).unwrap_or("only by lucky timing".into()),
+            Severity::AsWritten => {
+                objection(weakness).await.unwrap_or("only by lucky timing".into())
+            }
         })
     }
 
-    fn mark(&self, target: &Target<'_>, candidate: &Candidate, sample: &Sample) -> Option<Mark> {
+    async fn mark(
+        &self,
+        target: &Target<'_>,
+        candidate: &Candidate,
+        sample: &Sample,
+    ) -> Option<Mark> {
         let missed = |weakness| Some(Mark { grade: Grade::Missed, weakness });
         let first_seed = target.failing_seed(&self.failing);
         let other_seeds = sample.runs.iter().map(|run| run.seed).filter(|seed| *seed != first_seed);
@@ -389,7 +431,7 @@ impl<'a> Trials<'a> {
         for trial in seeds.iter().copied().map(Trial::as_written) {
             let after = sample.on_seed(trial.seed);
             if target.gap(&after.runs[0]) > 0.0
-                || self.objection(target, candidate, &after, trial).is_some()
+                || self.objection(target, candidate, &after, trial).await.is_some()
             {
                 return missed(trial);
             }
@@ -399,18 +441,20 @@ impl<'a> Trials<'a> {
         let fails =
             |sample: &Sample| target.check.outcome(&sample.runs[0]) == Some(CheckOutcome::No);
         // Timing and capacity only make an anomaly rare.
-        if is_about_data && fails(&self.run(&candidate.guarantees(), first)?) {
+        if is_about_data && fails(&self.run(&candidate.guarantees(), first).await?) {
             return missed(first);
         }
         let mut weaknesses = Vec::new();
         let severities = self.severities.iter().filter(|_| target.is_check());
         let mut harder = severities.clone().filter_map(|it| self.scenario(candidate, *it));
-        self.reruns.simulator.prefetch(&mut harder, first_seed);
+        self.reruns.simulator.prefetch(&mut harder, first_seed).await;
         for severity in severities {
             for seed in seeds.iter().take(MAX_HARDER_SEEDS) {
                 let trial = Trial { severity: *severity, seed: *seed };
-                let after = self.run(candidate, trial)?;
-                if is_about_data && fails(&after) || !self.broken_checks(&after, trial).is_empty() {
+                let after = self.run(candidate, trial).await?;
+                if is_about_data && fails(&after)
+                    || !self.broken_checks(&after, trial).await.is_empty()
+                {
                     return missed(trial);
                 }
                 let is_met = target.gap(&after.runs[0]) <= 0.0;

@@ -133,7 +133,7 @@ impl Remedy {
     }
 
     /// States the result of the search for the target at `index`. Its cause may say that `lone_node` has no standby.
-    pub(in crate::diagnosis) fn of(
+    pub(in crate::diagnosis) async fn of(
         search: &SearchResult,
         (trials, index): (&Trials<'_>, usize),
         lone_node: Option<u16>,
@@ -162,38 +162,45 @@ impl Remedy {
             .chain(partial_fix)
             .chain(refused.map(|(it, _)| it));
         let lone_node = lone_node.filter(|_| !stated.any(Candidate::adds_spare));
-        let spare = lone_node.and_then(|node| spare_result(trials, index, node));
+        let spare = spare_result(trials, index, lone_node).await;
         // The changes that are not recommended come last.
         let others = sentence![refusal, spare];
-        let state = |candidate, verdict| {
-            let mut change = Fix::of(candidate, check, verdict, document, trials)?;
+        let state = async |candidate, verdict| {
+            let mut change = Fix::of(candidate, check, verdict, document, trials).await?;
             change.text.push(&others);
             change.shared_text.push(&others);
             Some(Fix { trigger_setting: search.trigger_setting.clone(), ..change })
         };
-        let fix = fix.and_then(|fix| state(&fix.candidate, Ok(fix.marks[index])));
-        fix.map(Self::Fix)
-            .or_else(|| state(partial_fix?, Err(&failure)).map(Self::Mitigation))
-            .unwrap_or_else(|| Self::Nothing(sentence![failure, others]))
+        if let Some(fix) = fix
+            && let Some(fix) = state(&fix.candidate, Ok(fix.marks[index])).await
+        {
+            Self::Fix(fix)
+        } else if let Some(candidate) = partial_fix
+            && let Some(mitigation) = state(candidate, Err(&failure)).await
+        {
+            Self::Mitigation(mitigation)
+        } else {
+            Self::Nothing(sentence![failure, others])
+        }
     }
 }
 
 /// What a standby or a second instance of a node would achieve for the target at `index`.
-fn spare_result(trials: &Trials<'_>, index: usize, node: u16) -> Option<Sentence> {
-    let target = &trials.goal.targets[index];
+async fn spare_result(trials: &Trials<'_>, index: usize, node: Option<u16>) -> Option<Sentence> {
+    let (node, target) = (node?, &trials.goal.targets[index]);
     let trial = trials.unchanged().marks[index].weakness;
     let candidate = spare(trials, &target.check, node)?;
-    let after = trials.run(&candidate, trial)?;
+    let after = trials.run(&candidate, trial).await?;
     let is_store = after.plan.shape.traits[usize::from(node)].is_store;
     let noun = if is_store { "with a standby alone," } else { "with more instances alone," };
-    let objection = trials.objection(target, &candidate, &after, trial);
+    let objection = trials.objection(target, &candidate, &after, trial).await;
     let price = objection.map(|it| sentence![", at the price of", it.words()]);
     Some(sentence![noun, target.check.result_clause(&after.runs[0]), price].stop())
 }
 
 impl Fix {
     /// Describes a change with its mark, or with the statement that nothing passes; `None` if `--set` would refuse it.
-    fn of(
+    async fn of(
         candidate: &Candidate,
         check: &Check,
         verdict: Result<Mark, &Sentence>,
@@ -201,14 +208,14 @@ impl Fix {
         trials: &Trials<'_>,
     ) -> Option<Self> {
         let simulator = trials.reruns.simulator;
-        let before = simulator.run_all_seeds(&without_lesson(document)).ok()?;
-        let after = simulator.run_all_seeds(&candidate.apply_to(&before.document)?).ok()?;
+        let before = simulator.run_all_seeds(&without_lesson(document)).await.ok()?;
+        let after = simulator.run_all_seeds(&candidate.apply_to(&before.document)?).await.ok()?;
         let settings = set_arguments(candidate, [&before.document, &after.document])?;
         Design::with(document, &settings).ok()?;
         let clause = sentence!["then", check.result_clause(&after.runs[0])];
         let name = short_name(candidate);
-        let costs =
-            [Vec::from_iter(trials.cost_in_table(candidate)), costs(&before, &after)].concat();
+        let costs = [Vec::from_iter(trials.cost_in_table(candidate).await), costs(&before, &after)]
+            .concat();
         let change = sentence![candidate.description(), candidate.fault_note()];
         let short_change = short_description(candidate, &name, Names(&after.plan.shape.topology));
         let main_cost = costs
@@ -271,13 +278,13 @@ fn short_description(candidate: &Candidate, name: &str, names: Names<'_>) -> Sen
 
 impl TestedFix {
     /// Measures the effect of `advice`, which states this fix.
-    pub(crate) fn assess(
+    pub(crate) async fn assess(
         &self,
         document: &Document,
         advice: &Advice,
         simulator: &Simulator<'_>,
     ) -> Assessment {
-        let mut assessment = assess(document, advice, simulator);
+        let mut assessment = assess(document, advice, simulator).await;
         // The rating weighs totals, in which a rare anomaly or endpoint may count for less than the cost of its cure.
         if assessment.rating == Rating::Harmful {
             let worse =

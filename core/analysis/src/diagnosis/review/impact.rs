@@ -5,6 +5,7 @@
 
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::Instant;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_scenario::evaluation::harm_list::{Flow, HarmList, Victim};
 use netsplit_scenario::results::Damage;
 use netsplit_scenario::runner::Run;
@@ -12,11 +13,11 @@ use netsplit_scenario::scenario::Document;
 use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
+use super::Rerun;
 use super::impact_words::{Subjects, describe};
 use super::periods::{Pair, Timeline, Timing};
-use super::{Rerun, Runner};
+use crate::diagnosis::reruns::Reruns;
 use crate::diagnosis::trigger::suspects::{self, Suspect};
-use crate::guidance::advisor::with_settings;
 use crate::guidance::simulator::check_results;
 use crate::judge::{
     Delta, Grade, Judgement, Measure, Periods, Reading, Statistic, judge, readings,
@@ -66,21 +67,24 @@ pub struct MeasuredHarm {
 type Schedule = [(Periods, Timing); Statistic::ALL.len()];
 
 impl Impact {
-    pub(super) fn of(
+    pub(super) async fn of(
         (document, seed): (&Document, u32),
         run: &Run,
-        harms: &HarmList,
-        runner: Runner<'_>,
+        reruns: &Reruns<'_>,
     ) -> Option<Self> {
         let incidents = suspects::of(document, &run.summary, &run.plan)?;
-        let removals = incidents.iter().map(|incident| &incident.removal);
-        let calm =
-            (!incidents.is_empty()).then(|| runner(&with_settings(document, removals).ok()?, seed));
-        let calm = calm.flatten().filter(|calm| calm.summary.truncated.is_none());
-        // Without a baseline, only the counts are certain.
-        let incidents = if calm.is_some() { &incidents[..] } else { &[] };
-        let calm = calm.as_ref().map(|calm| (&calm.summary, &calm.harms));
-        Self::against((run, harms), calm.unwrap_or((&run.summary, harms)), incidents)
+        let removals: Vec<_> = incidents.iter().map(|incident| incident.removal.clone()).collect();
+        let calm = if removals.is_empty() {
+            None
+        } else {
+            reruns.run_with(document, &removals, seed).await
+        };
+        let harms = &HarmList::of(&EvaluationContext::new(&run.plan, &run.recording));
+        match calm.as_ref().filter(|calm| !calm.is_truncated()).map(|calm| &*calm.runs[0]) {
+            Some(calm) => Self::against((run, harms), (calm, calm.harms()), &incidents),
+            // Without a baseline, only the counts are certain.
+            None => Self::against((run, harms), (&run.summary, harms), &[]),
+        }
     }
 
     /// The impact of the last fault of a run, against the run without only that fault; `None` if the fault was never active.

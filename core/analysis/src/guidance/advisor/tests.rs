@@ -6,8 +6,9 @@ use netsplit_labs::presets;
 use serde_json::{Map, Value, json};
 
 use super::*;
+use crate::executor::{Serial, block_on};
 use crate::guidance::regressions::MeasuredEffect;
-use crate::guidance::{FixTrial, Job, Simulator};
+use crate::guidance::{FixTrial, Simulator};
 
 /// Seeds on which both designs run.
 const SEEDS: u32 = 5;
@@ -88,13 +89,14 @@ fn each_fix_improves_the_metrics_of_its_rule() {
     for case in cases["mistakes"].as_array().unwrap() {
         let flawed_design = with_changes(&lint_free_design(), &case["mistake"]);
         let advice = advise(&flawed_design).unwrap().swap_remove(0);
-        let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-        let simulator = Simulator::new(SEEDS, f64::INFINITY, &run_jobs);
+        let simulator = Simulator::new(SEEDS, f64::INFINITY, &Serial);
         let as_written = FixTrial::for_advice(&flawed_design, &advice).unwrap();
         let with_fault = as_written.with_fault(&advice);
         let measure = |trial: FixTrial| {
-            let [before, after] =
-                trial.scenarios.each_ref().map(|design| simulator.run_all_seeds(design).unwrap());
+            let [before, after] = trial
+                .scenarios
+                .each_ref()
+                .map(|design| block_on(simulator.run_all_seeds(design)).unwrap());
             let effect = MeasuredEffect::from_samples(&before, &after, advice.key_metrics);
             trial.describe_effect(&effect, SEEDS)
         };

@@ -70,7 +70,7 @@ fn a_prefetched_run_answers_like_a_fresh_one() {
     assert_eq!(transcript(&mut session), fresh_transcript);
     let expected = Counters { hits: 1, misses: 0, prefetched: 2 };
     assert_eq!(session.counters(), expected);
-    assert_eq!(session.store.simulation_count(), 2, "the hit has its recording");
+    assert_eq!(session.store.effort().simulations, 2, "the hit has its recording");
 }
 
 #[test]

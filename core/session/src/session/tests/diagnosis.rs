@@ -2,7 +2,7 @@
 
 use netsplit_analysis::diagnosis::answer::{Answer, Diagnosis};
 use netsplit_analysis::diagnosis::fix::words::Remedy;
-use netsplit_analysis::guidance::Job;
+use netsplit_analysis::executor::{Serial, block_on};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_scenario::runner;
 use netsplit_scenario::scenario::Document;
@@ -39,8 +39,7 @@ fn design(changes: &[(&str, Value)]) -> Document {
 fn full_answer(document: &Document, seed: u32) -> Answer {
     let run = runner::run(document, seed).unwrap();
     let mut diagnosis = Diagnosis::of(&run, seed);
-    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-    diagnosis.experiment(document, (&run, seed), &run_jobs, &|| false);
+    block_on(diagnosis.experiment(document, (&run, seed), &Serial, &|| false));
     diagnosis.answers.into_iter().next().unwrap_or_default()
 }
 

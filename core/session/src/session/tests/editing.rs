@@ -97,7 +97,7 @@ fn positions_change_no_result_and_need_no_simulation() {
         run_until_idle(&mut session);
     }
     assert_eq!(session.counters().hits, 1);
-    assert_eq!(session.store.simulation_count(), 1);
+    assert_eq!(session.store.effort().simulations, 1);
 }
 
 #[test]

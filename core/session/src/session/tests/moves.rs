@@ -126,7 +126,7 @@ fn show_rate(
     run: u32,
     before: Option<u32>,
     rate: u32,
-) -> (Finding, [u32; 2]) {
+) -> (Finding, [u64; 2]) {
     let first_count = session.simulation_count();
     let text =
         |rate: u32| ScenarioText { is_lab: false, ..(&lab_with_rate(&format!("{rate}/s"))).into() };
@@ -184,7 +184,7 @@ fn a_move_takes_at_most_fourteen_simulations_and_keeps_its_sentence() {
 }
 
 /// The finding of a move from 10/s to 30/s, and the session's number of simulations. The helpers answer after every `delay` slices of work, the last first.
-fn find_with_helpers(count: u32, delay: u32) -> (Finding, u32) {
+fn find_with_helpers(count: u32, delay: u32) -> (Finding, u64) {
     let (mut session, mut delegated) = (Session::new(), Vec::new());
     let [before, after] =
         ["10/s", "30/s"].map(|rate| (ScenarioText::from(&lab_with_rate(rate)), 1));
@@ -282,9 +282,9 @@ fn a_screen_simulates_its_run_its_trace_and_the_run_without_the_incident_once_ea
         ScenarioText::from(&document.unwrap())
     };
     // The trigger of a failed SLO is confirmed on the next seed, with and without the incident.
-    // The Impact takes the calm run from the verdict `recovers`, whose evaluation the store does not count.
+    // The Impact takes the calm run from the verdict `recovers`.
     for (slo, own_runs, calm_runs) in
-        [("p99 <= 20ms", 3, 2), ("p99 <= 10s", 2, 1), ("recovers", 2, 0)]
+        [("p99 <= 20ms", 3, 2), ("p99 <= 10s", 2, 1), ("recovers", 2, 1)]
     {
         let mut session = Session::new();
         // A stronger incident has the same calm runs, and the third screen returns to the first design.

@@ -41,7 +41,7 @@ fn the_least_recently_used_results_are_evicted() {
     }
     let kept = seeds_with(&store, &run, Detail::Answers);
     assert!(kept.len() < 500 && kept[0] == 0 && kept[1] > 100 && kept.contains(&600), "{kept:?}");
-    assert_eq!(store.simulation_count(), 601);
+    assert_eq!(store.effort().simulations, 601);
 }
 
 #[test]
@@ -95,5 +95,5 @@ fn a_hit_needs_the_same_scenario_seed_cursor_and_figure() {
     assert!(is_hit("5/s", 1, 0.0, ""));
     assert!(!is_hit("5/s", 1, 1.0, ""));
     assert!(!is_hit("5/s", 1, 1.0, "queue"));
-    assert_eq!(session.store.simulation_count(), 3, "another view needs no simulation");
+    assert_eq!(session.store.effort().simulations, 3, "another view needs no simulation");
 }

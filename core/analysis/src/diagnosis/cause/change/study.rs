@@ -1,4 +1,4 @@
-//! Fetches the runs that an explanation needs from a [`RunStore`], in slices.
+//! Fetches the runs that an explanation needs from a [`RunStore`].
 //!
 //! The explanation is a pure function of the runs so far, which either concludes or names the next run.
 
@@ -12,6 +12,7 @@ use netsplit_scenario::scenario::Document;
 use netsplit_scenario::sentence::Sentence;
 
 use super::{Change, Profile, sentence, settings, statement};
+use crate::executor::{Slices, Task};
 use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{Detail, PlannedRun, RunStore};
 use crate::judge::seeds::MAX_SEEDS;
@@ -47,6 +48,9 @@ pub(super) struct RequiredRun {
     seed: u32,
     detail: Detail,
 }
+
+/// Concludes from the runs so far, or names the next run.
+type Explanation = fn(&ChangeStudy) -> Result<Change, RequiredRun>;
 
 /// A design, and the runs that the explanation has read, by seed. Sharing them with the store protects them from its eviction.
 struct DesignRuns {
@@ -84,8 +88,6 @@ pub struct ChangeStudy {
     pub opening: Option<Opening>,
     /// True for a full explanation, and false for the statement of a screen.
     pub(super) is_full: bool,
-    /// The run that the explanation waits for.
-    awaited_run: Option<RequiredRun>,
 }
 
 impl ChangeStudy {
@@ -124,20 +126,25 @@ impl ChangeStudy {
         Ok(study)
     }
 
-    /// Simulates up to `events` events, and returns the statement of a screen once it is complete.
-    pub fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Change> {
-        if self.awaited_run.is_some_and(|need| !self.fetch(need, events, store)) {
-            return None;
-        }
-        let explanation = statement::state(self);
-        self.awaited_run = explanation.as_ref().err().copied();
-        explanation.ok()
+    /// The statement of a screen.
+    pub async fn statement(&mut self, slices: &Slices) -> Change {
+        self.conclude(statement::state, slices).await
     }
 
-    /// Like [`Self::advance`], but works only towards [`Self::shown_profile`]. Returns true once that is known; a truncated run has none.
-    pub fn trace(&mut self, side: usize, events: u32, store: &mut RunStore) -> bool {
-        let need = self.profile(DesignId(side), 0).err();
-        need.is_none_or(|need| self.fetch(need, events, store))
+    /// Measures [`Self::shown_profile`]. A truncated run has none.
+    pub async fn trace(&mut self, side: usize, slices: &Slices) {
+        if let Some(need) = self.profile(DesignId(side), 0).err() {
+            self.fetch(need, slices).await;
+        }
+    }
+
+    async fn conclude(&mut self, explain: Explanation, slices: &Slices) -> Change {
+        loop {
+            match explain(self) {
+                Ok(change) => return change,
+                Err(need) => self.fetch(need, slices).await,
+            }
+        }
     }
 
     /// The run that the reader sees before (0) or after (1) the change.
@@ -157,29 +164,19 @@ impl ChangeStudy {
         runs.filter_map(Result::err).map(|need| (need.design.0, self.planned(need)))
     }
 
-    /// The run that [`Self::advance`] works towards.
-    pub fn awaited_run(&self) -> Option<PlannedRun> {
-        self.awaited_run.map(|need| self.planned(need))
-    }
-
     fn planned(&self, need: RequiredRun) -> PlannedRun {
         self.designs[need.design.0].first_run.with_seed(need.seed)
     }
 
-    /// Works towards a run, and returns true once it has arrived.
-    fn fetch(&mut self, need: RequiredRun, events: u32, store: &mut RunStore) -> bool {
-        let run = self.planned(need);
+    async fn fetch(&mut self, need: RequiredRun, slices: &Slices) {
+        let stored = slices.fetch(&self.planned(need), need.detail).await;
         let runs = &mut self.designs[need.design.0];
-        let Some(stored) = store.advance(&run, need.detail, events) else {
-            return false;
-        };
         if let Some(answers) = &stored.answers {
             runs.results.entry(need.seed).or_insert_with(|| Arc::clone(answers));
         }
         if let Some(profile) = &stored.profile {
             runs.profiles.insert(need.seed, Arc::clone(profile));
         }
-        true
     }
 
     /// Explains a change in full and in one call, with its trade-off and the settings that matter.
@@ -201,12 +198,8 @@ impl ChangeStudy {
             study.reverted_designs.push((path, id));
             study.designs.extend(runs);
         }
-        loop {
-            match sentence::explain(&study) {
-                Ok(change) => return Ok(change),
-                Err(need) => while !study.fetch(need, u32::MAX, &mut store) {},
-            }
-        }
+        let task = Task::new(async move |slices| study.conclude(sentence::explain, slices).await);
+        Ok(task.complete(&mut store))
     }
 
     /// All but the first pair of runs share their seed.

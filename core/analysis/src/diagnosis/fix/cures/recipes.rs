@@ -11,9 +11,10 @@ use crate::diagnosis::fix::{Candidate, retune};
 use crate::diagnosis::goal::Goal;
 use crate::diagnosis::reruns::{Budget, Reruns};
 use crate::distinct::distinct;
+use crate::executor::{Serial, block_on};
 use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::with_settings;
-use crate::guidance::simulator::{Job, Simulator};
+use crate::guidance::simulator::Simulator;
 
 const PAGE: &str = include_str!("../../../../../../docs/one-page.md");
 const SERVICE: &str = "{ kind: service, handlers: { any: [{ work: 1ms }] } }";
@@ -96,14 +97,13 @@ fn candidates(trials: &Trials<'_>, system: &System<'_>) -> Vec<Candidate> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_candidate_for_a_recipe_is_valid() {
-    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
     let mut problems = Vec::new();
     for text in designs() {
-        let simulator = Simulator::new(1, 1e6, &run_jobs);
+        let simulator = Simulator::new(1, 1e6, &Serial);
         let document = netsplit_formats::input::scenario(&text).expect(&text);
-        let sample = simulator.run_all_seeds(&document).expect(&text);
-        let (goal, reruns) = (Goal::default(), Reruns::new(&simulator, Budget::of(1e6), &sample));
-        let trials = Trials::new(&goal, &sample, &[], &reruns).expect(&text);
+        let sample = block_on(simulator.run_all_seeds(&document)).expect(&text);
+        let (goal, reruns) = (Goal::default(), Reruns::new(&simulator, Budget::of(1e6), 0));
+        let trials = block_on(Trials::new(&goal, &sample, &[], &reruns)).expect(&text);
         let system = System::new(&document).expect(&text);
         let candidates = candidates(&trials, &system);
         for candidate in &candidates {
