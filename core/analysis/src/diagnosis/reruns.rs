@@ -107,7 +107,7 @@ impl<'a> Reruns<'a> {
 
     /// Supplies the causes of the symptoms of a sample's first run.
     pub(super) fn add_profile(&self, sample: &Sample, profile: Option<Rc<Profile>>) {
-        self.traces.borrow_mut().push(Trace { run: sample.key(), result: None, profile });
+        self.traces.borrow_mut().push(Trace { run: self.key(sample), result: None, profile });
     }
 
     /// The cause of a bad result of a sample's first run, apart from the faults with the indices `cleared`.
@@ -129,8 +129,13 @@ impl<'a> Reruns<'a> {
         self.profile(sample, Some(id))?.explain(id)
     }
 
+    /// The key of a sample's first run.
+    fn key(&self, sample: &Sample) -> RunKey {
+        self.simulator.key(&sample.document, sample.runs[0].seed)
+    }
+
     fn profile(&self, sample: &Sample, result: Option<&'static str>) -> Option<Rc<Profile>> {
-        let key = sample.key();
+        let key = self.key(sample);
         let mut traces = self.traces.borrow_mut();
         if let Some(trace) = traces.iter().find(|trace| trace.run == key && trace.result == result)
         {

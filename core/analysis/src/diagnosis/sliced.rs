@@ -105,7 +105,7 @@ async fn search_triggers(
     seed: u32,
     slices: &Slices,
 ) -> Vec<(Check, Triggers)> {
-    let simulator = Simulator::new(1, EXPERIMENT_EVENT_BUDGET, slices);
+    let simulator = Simulator::sharing_runs(slices);
     let reruns = &Reruns::new(&simulator, Budget::of(EXPERIMENT_EVENT_BUDGET), summary.events);
     let mut failures = Vec::new();
     for (index, slo) in summary.objectives.iter().enumerate() {

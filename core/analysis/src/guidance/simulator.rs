@@ -101,6 +101,8 @@ pub struct Simulator<'a> {
     prefetched: RefCell<Vec<(RunKey, Arc<Run>)>>,
     spent_events: Cell<u64>,
     first_seed: u32,
+    /// The form in which a design is planned and stored.
+    prepare: fn(&Document) -> Document,
 }
 
 /// A design and its runs.
@@ -125,7 +127,13 @@ impl<'a> Simulator<'a> {
             prefetched: RefCell::default(),
             spent_events: Cell::new(0),
             first_seed: 1,
+            prepare: without_lesson,
         }
+    }
+
+    /// A simulator that leaves each design as it is written, so that an executor's store shares the runs with other analyses.
+    pub(crate) fn sharing_runs(executor: &'a dyn Executor) -> Self {
+        Self { prepare: Document::clone, ..Self::new(1, 0.0, executor) }
     }
 
     /// Takes the fault-free runs that the evaluation of a finished run has simulated.
@@ -148,7 +156,8 @@ impl<'a> Simulator<'a> {
     ) -> Sample {
         let sample = Sample::of_run(document, run, seed);
         self.first_seed = seed;
-        self.store.get_mut().insert_measured(&key_of(document, seed), Arc::clone(&sample.runs[0]));
+        let key = self.key(document, seed);
+        self.store.get_mut().insert_measured(&key, Arc::clone(&sample.runs[0]));
         sample
     }
 
@@ -172,7 +181,11 @@ impl<'a> Simulator<'a> {
     }
 
     pub(crate) fn has_run(&self, document: &Document, seed: u32) -> bool {
-        self.store.borrow().has_measured(&key_of(document, seed))
+        self.store.borrow().has_measured(&self.key(document, seed))
+    }
+
+    pub(crate) fn key(&self, document: &Document, seed: u32) -> RunKey {
+        RunKey::of(&(self.prepare)(document), seed)
     }
 
     /// Runs a design on all seeds.
@@ -220,7 +233,7 @@ impl<'a> Simulator<'a> {
             return;
         }
         let mut planned = Vec::new();
-        for (index, design) in designs.map(|it| without_lesson(&it)).enumerate() {
+        for (index, design) in designs.map(|it| (self.prepare)(&it)).enumerate() {
             let key = RunKey::of(&design, seed);
             let is_known =
                 self.store.borrow().has_measured(&key) || self.prefetched(&key).is_some();
@@ -245,7 +258,7 @@ impl<'a> Simulator<'a> {
     }
 
     fn plan(&self, document: &Document, seed: u32) -> Result<PlannedRun, Issues> {
-        let design = without_lesson(document);
+        let design = (self.prepare)(document);
         let key = RunKey::of(&design, seed);
         let known = self.store.borrow_mut().measured(&key).or_else(|| {
             self.charge(planning_events(&key));
@@ -305,10 +318,6 @@ impl<'a> Simulator<'a> {
     }
 }
 
-fn key_of(document: &Document, seed: u32) -> RunKey {
-    RunKey::of(&without_lesson(document), seed)
-}
-
 /// The design alone. It plans much faster than a lab, whose every control is checked.
 pub(crate) fn without_lesson(document: &Document) -> Document {
     let mut design = document.clone();
@@ -361,11 +370,6 @@ impl Sample {
     pub(crate) fn of_run(document: &Document, run: &runner::Run, seed: u32) -> Self {
         let measured = Arc::new(Run::new(&run.plan, seed, RunOutcome::of_run(run)));
         Self { document: document.clone(), plan: Arc::clone(&run.plan), runs: vec![measured] }
-    }
-
-    /// The key of the first run.
-    pub(crate) fn key(&self) -> RunKey {
-        key_of(&self.document, self.runs[0].seed)
     }
 
     /// The run for `seed`. `self` must contain the runs of all seeds.

@@ -72,11 +72,12 @@ impl Bracket {
         let growth = |index| Step(index).ratio() / self.passed.ratio();
         let fits = |index: &u32| growth(*index) * utilisation <= MAX_UTILISATION;
         let predicted = (low + 1..=low + MAX_LEAP).take_while(fits).last();
+        // After a failure below the prediction, it tries the step below that once, and then bisects. Beyond the prediction, the stride doubles.
         let index = match predicted {
             Some(index) if self.failed.is_none() || index <= ceiling => index,
             Some(_) if self.misses == 0 && !fits(&(ceiling + 2)) => ceiling,
             Some(_) => low.midpoint(ceiling + 1),
-            None => low + STEPS_PER_DOUBLING.min(1 << self.misses.min(2)),
+            None => low + (1 << self.misses.min(STEPS_PER_DOUBLING.ilog2())),
         };
         self.misses += u32::from(predicted != Some(index));
         Some(Step(index.min(ceiling)))

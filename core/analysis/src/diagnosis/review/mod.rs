@@ -33,7 +33,7 @@ pub(crate) struct Rerun {
 impl Review {
     /// Reviews a run with its seed.
     pub async fn of(run: &Run, seed: u32, executor: &dyn Executor) -> Self {
-        let simulator = Simulator::new(1, 0.0, executor);
+        let simulator = Simulator::sharing_runs(executor);
         Self::with(run, seed, &Reruns::new(&simulator, Budget::of(0.0), 0)).await
     }
 
