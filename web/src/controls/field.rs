@@ -123,18 +123,35 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
         Widget::Flag => flag_switch(props),
         Widget::Choice { .. } | Widget::Several { .. } | Widget::Part => Html::default(),
     };
+    let mut on_approach = None;
     let lower_editor = match &control.editor {
         Widget::Slider { kind, min, max, magnitude, logarithmic, step } => {
             let fine_scale = || Scale::new(*kind, (*min, *max), *logarithmic, *step);
             let scale = props.curve.as_ref().map_or_else(fine_scale, |(scale, _)| scale.clone());
-            html! { <Slider scale={scale} kind={*kind} magnitude={*magnitude} control={props.clone()} /> }
+            // An unset value means no limit, so the thumb goes to the end.
+            let position = magnitude.map_or(scale.last(), |magnitude| scale.position(magnitude));
+            let slider = ActiveSlider {
+                name: control.name.clone(),
+                kind: *kind,
+                scale,
+                position,
+                last_move: 0,
+            };
+            let entered = slider.clone();
+            on_approach =
+                Some(props.dispatch.callback(move |_| Action::EnterSlider(entered.clone())));
+            html! { <Slider {slider} control={props.clone()} /> }
         }
         Widget::Choice { options } => choice_field(props, options),
         Widget::Several { options } => multi_select(props, options),
         Widget::Flag | Widget::Text | Widget::Part => Html::default(),
     };
+    // The curve starts as soon as the pointer is on the label, and stays while the slider has the focus.
+    let leave = on_approach
+        .as_ref()
+        .map(|_| on_leave(props, ":has([type=range]:focus)").reform(Event::from));
     html! {
-        <div class={classes!("field", is_changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={control.name.clone()}>
+        <div onpointerenter={on_approach} onpointerleave={leave} class={classes!("field", is_changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={control.name.clone()}>
             <div class="row">
                 <span class="label" id={props.caption.is_none().then(|| props.element_id("label"))} title={control.help.clone()}>{ props.caption.as_ref().unwrap_or(&control.label) }</span>
                 if props.caption.is_some() { <span id={props.element_id("label")} hidden=true>{ &control.label }</span> }
@@ -210,40 +227,28 @@ fn ValueField(props: &ControlProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct SliderProps {
-    /// The slider's positions.
-    scale: Scale,
-    /// The type of the slider's values.
-    kind: Kind,
-    /// The current value; `None` if unset.
-    magnitude: Option<f64>,
+    /// The slider at rest.
+    slider: ActiveSlider,
     control: ControlProps,
 }
 
 #[component]
 fn Slider(props: &SliderProps) -> Html {
-    let SliderProps { scale, kind, magnitude, control } = props;
+    let SliderProps { slider, control } = props;
+    let ActiveSlider { scale, kind, .. } = slider;
     let last_position = scale.last();
-    // An unset value means no limit, so the thumb goes to the end.
-    let position = magnitude.map_or(last_position, |magnitude| scale.position(magnitude));
     // Keep the thumb at the dragged position until the worker responds.
     let dragged_to = use_mut_ref(|| None::<u32>);
     let is_pending = |dragged_to: &u32| {
         control.entry.is_some() && kind.print(scale.value(*dragged_to)) == control.displayed_text()
     };
-    let position = dragged_to.borrow().filter(is_pending).unwrap_or(position);
+    let position = dragged_to.borrow().filter(is_pending).unwrap_or(slider.position);
     let activate_slider = {
-        let scale = scale.clone();
-        let kind = *kind;
-        let control = control.clone();
-        move |to: u32| {
-            control.dispatch.dispatch(Action::EnterSlider(ActiveSlider {
-                name: control.control.name.clone(),
-                kind,
-                scale: scale.clone(),
-                position: to,
-                last_move: i64::from(to) - i64::from(position),
-            }));
-        }
+        let slider = slider.clone();
+        control.dispatch.callback(move |to: u32| {
+            let last_move = i64::from(to) - i64::from(position);
+            Action::EnterSlider(ActiveSlider { position: to, last_move, ..slider.clone() })
+        })
     };
     let move_slider = {
         let scale = scale.clone();
@@ -253,11 +258,14 @@ fn Slider(props: &SliderProps) -> Html {
         move |position: u32, dragging| {
             dragged_to.replace(Some(position));
             control.set_value(kind.print(scale.value(position)), dragging);
-            enter(position);
+            enter.emit(position);
         }
     };
-    let enter = Callback::from(move |()| activate_slider(position));
-    let leave = use_leave(control);
+    let dispatch = control.dispatch.clone();
+    use_effect_with(slider.name.clone(), |name| {
+        let leave = Action::LeaveSlider(name.clone());
+        move || dispatch.dispatch(leave)
+    });
     let (oninput, onkeydown) = slider_callbacks(move_slider, position, last_position);
     let end_gesture = control.dispatch.callback(|_| Action::EndGesture);
     html! {
@@ -266,8 +274,7 @@ fn Slider(props: &SliderProps) -> Html {
             { control.curve.as_ref().map_or_default(|(_, curve)| curve.clone()) }
             { target_mark(control, *kind, scale) }
             <input type="range" min="0" max={last_position.to_string()} step="1" value={position.to_string()}
-                onpointerenter={enter.reform(|_: PointerEvent| ())} onfocus={enter.reform(|_: FocusEvent| ())}
-                onpointerleave={leave.reform(|event: PointerEvent| target_matches(&event, ":focus"))} onblur={leave.reform(|event: FocusEvent| target_matches(&event, ":hover"))}
+                onfocus={activate_slider.reform(move |_| position)} onblur={on_leave(control, ".field:hover input").reform(Event::from)}
                 {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.set_on_click(&control.control.original)}
                 aria-labelledby={control.element_id("label")} aria-valuetext={control.control.label_of(control.displayed_text()).to_owned()} />
           </div>
@@ -311,26 +318,15 @@ fn target_mark(control: &ControlProps, kind: Kind, scale: &Scale) -> Html {
     html! { <span class="goal" style={format!("--at:{fraction:.4}")} aria-hidden="true"><b>{ control.control.label_of(text) }</b></span> }
 }
 
-/// Returns a callback that deactivates the slider. Pass true to keep a hovered or focused slider active. Unmounting also deactivates
-/// the slider.
-#[hook]
-fn use_leave(control: &ControlProps) -> Callback<bool> {
-    let name = control.control.name.clone();
-    let dispatch = control.dispatch.clone();
-    let on_leave = Callback::from(move |is_in_use: bool| {
-        if !is_in_use {
+/// A callback that deactivates the slider, unless the event's target matches `in_use`.
+fn on_leave(control: &ControlProps, in_use: &'static str) -> Callback<Event> {
+    let (name, dispatch) = (control.control.name.clone(), control.dispatch.clone());
+    Callback::from(move |event: Event| {
+        let target = event.target_dyn_into::<web_sys::Element>();
+        if !target.is_some_and(|target| target.matches(in_use).unwrap_or(false)) {
             dispatch.dispatch(Action::LeaveSlider(name.clone()));
         }
-    });
-    let on_removal = on_leave.clone();
-    use_effect_with(control.control.name.clone(), move |_| move || on_removal.emit(false));
-    on_leave
-}
-
-/// True if the target of an event matches a selector.
-fn target_matches(event: &Event, selector: &str) -> bool {
-    let target = event.target_dyn_into::<web_sys::Element>();
-    target.is_some_and(|target| target.matches(selector).unwrap_or(false))
+    })
 }
 
 /// Returns the number of steps by which a key press moves a slider.

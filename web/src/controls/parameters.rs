@@ -253,12 +253,9 @@ fn available_defaults(form: &FormContext<'_>, state: &ControlState) -> Vec<Produ
     form.props.presets.iter().filter(has_path).map(with_applied_text).collect()
 }
 
-/// The product defaults that equal the current value. An inherited value has none: other products share it only by coincidence.
-fn matching_defaults(form: &FormContext<'_>, state: &ControlState) -> Vec<ProductDefault> {
-    if form.inherited_paths.contains(&state.name) {
-        return Vec::new();
-    }
-    available_defaults(form, state).into_iter().filter(|preset| preset.text == state.text).collect()
+/// True if a product's default is the value that the design states. Other products share an inherited value only by coincidence.
+fn is_matching(form: &FormContext<'_>, state: &ControlState, preset: &ProductDefault) -> bool {
+    preset.text == state.text && !form.inherited_paths.contains(&state.name)
 }
 
 /// A drop-down list of product defaults, if there are any.
@@ -267,9 +264,9 @@ fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
     if available_defaults.is_empty() {
         return Html::default();
     }
-    let current_preset = matching_defaults(form, state).into_iter().next();
+    let current_preset = available_defaults.iter().find(|preset| is_matching(form, state, preset));
     let option = |preset: &ProductDefault| {
-        let is_chosen = current_preset.as_ref() == Some(preset);
+        let is_chosen = current_preset == Some(preset);
         html! { <option key={preset.product.clone()} value={preset.text.clone()} selected={is_chosen}>{ &preset.product }</option> }
     };
     let options: Html = available_defaults.iter().map(option).collect();
@@ -287,7 +284,8 @@ fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
 
 /// Describes the product defaults that match the current value.
 fn preset_descriptions(form: &FormContext<'_>, state: &ControlState) -> Html {
-    let matching_presets = matching_defaults(form, state).into_iter();
+    let matching_presets =
+        available_defaults(form, state).into_iter().filter(|it| is_matching(form, state, it));
     matching_presets.map(|preset| html! { <p key={preset.product}>{ preset.about }</p> }).collect()
 }
 

@@ -38,7 +38,7 @@ fn results(state: &StateHandle, statement: Html) -> Html {
             if let Some(operation) = &state.screen.operation {
                 { super::operation::draw(operation, state.screen.statement != Statement::Pending) }
             } else {
-                { metric_tiles(state, summary) }
+                { metric_tiles(state, state.runs.incidents().complete(summary)) }
             }
             { statement }
             <div class="c-status">
@@ -61,19 +61,26 @@ fn results(state: &StateHandle, statement: Html) -> Html {
 }
 
 fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
+    let (incidents, preview) = (state.runs.incidents(), state.screen.preview.as_ref());
     let earlier = state.comparison_run().filter(|_| !state.runs.is_aborted());
-    let earlier = earlier.map(|run| &**state.runs.incidents().complete(&run.summary));
-    let tile = |metric: &Metric| {
-        metric_tile(
-            state,
-            metric,
-            value_with_previous(metric, earlier),
-            is_failing(state, summary, metric),
-        )
-    };
-    if let Some(scorecard) = &state.screen.scorecard {
-        return super::tiles::draw(state, scorecard, summary, earlier);
+    let earlier = earlier.map(|run| &**incidents.complete(&run.summary));
+    // The first move of a gesture is compared with the run on screen.
+    let starts_gesture =
+        preview.is_some() && state.runs.is_current() && !state.settings.is_dragging();
+    let earlier = if starts_gesture { Some(summary) } else { earlier };
+    let mut checks = checks(summary);
+    if let Some(point) = preview {
+        checks = checks.into_iter().map(|check| point.checked(check)).collect();
     }
+    if let Some(scorecard) = &state.screen.scorecard {
+        return super::tiles::draw(state, scorecard, (summary, &checks), earlier);
+    }
+    checks.retain(|check| !state.is_decided_later(summary, check));
+    let tile = |metric: &Metric| {
+        let metric = &preview.map_or_else(|| metric.clone(), |point| point.measured(metric));
+        let is_failing = checks.iter().any(|check| check.fails_on(metric));
+        metric_tile(state, metric, value_with_previous(metric, earlier), is_failing)
+    };
     numbers(state, state.shown_metrics().into_iter().map(tile).collect())
 }
 
@@ -87,7 +94,7 @@ pub(super) fn numbers(state: &StateHandle, tiles: Html) -> Html {
         state.dispatcher().callback(move |_| Action::SelectTile(subject.clone()))
     });
     html! {
-        <div class="c-numbers" role={caption.map(|_| "group")} aria-label={caption.cloned()}>
+        <div class={classes!("c-numbers", state.screen.preview.as_ref().map(|_| "is-ahead"))} role={caption.map(|_| "group")} aria-label={caption.cloned()}>
             { tiles }
             if let Some(caption) = caption {
                 <p class="c-scope">

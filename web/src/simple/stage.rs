@@ -31,7 +31,7 @@ pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
         return html! { <div class="c-stage" /> };
     };
     html! {
-        <div class={classes!("c-stage", state.lacks_results().then_some("c-stale"))}>
+        <div class={classes!("c-stage", state.lacks_results().then_some("c-stale"), state.screen.preview.as_ref().map(|_| "is-behind"))}>
             if state.view.pictures != Pictures::Charts {
                 <div class={classes!("c-pane", lag_class(state), callout_class(state, state.stage().drawn_figure().as_deref()))}>{ figure_or_diagram(state, topology, frame) }</div>
             }

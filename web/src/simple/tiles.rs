@@ -3,7 +3,7 @@
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_picture::stage::value::ValueText;
 use netsplit_session::screen::scorecard::{Scorecard, Tile, TileSlo};
-use netsplit_session::session::checks::{Check, checks};
+use netsplit_session::session::checks::Check;
 use yew::prelude::*;
 
 use super::slos;
@@ -15,18 +15,22 @@ use crate::ui::icon::Icon;
 pub(super) fn draw(
     state: &StateHandle,
     scorecard: &Scorecard,
-    summary: &Summary,
+    (summary, checks): (&Summary, &[Check<'_>]),
     earlier: Option<&Summary>,
 ) -> Html {
-    let checks = checks(summary);
     let column = |(index, tile): (usize, &Tile)| {
-        let check = tile.check(summary, &checks);
-        let (name, text) = ValueText::of_tile(tile, check, summary, earlier);
+        let check = tile.check(summary, checks);
         let metric = tile.metric.as_ref().and_then(|id| summary.metric(id));
+        let (name, text) = match state.screen.preview.as_ref().zip(metric) {
+            Some((point, metric)) => {
+                (metric.name.clone(), ValueText::of(&point.measured(metric), earlier))
+            }
+            None => ValueText::of_tile(tile, check, summary, earlier),
+        };
         let title = metric.map(|metric| format!("{name}: {}", metric.definition));
         let class = classes!(
             "c-number",
-            tile.is_failed().then_some("is-failing"),
+            check.is_some_and(|it| it.holds == CheckOutcome::No).then_some("is-failing"),
             metric.is_none().then_some("c-outcome")
         );
         let subject = tile.subject.clone();

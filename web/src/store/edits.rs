@@ -359,6 +359,16 @@ impl PendingEdits {
         self.in_flight().is_some_and(|change| matches!(**change, PendingChange::Race(_)))
     }
 
+    /// The control and its last value, if the queue changes nothing else.
+    pub(super) fn sole_setting(&self) -> Option<(&str, &str)> {
+        let mut changes =
+            self.queue.iter().filter(|it| !matches!(***it, PendingChange::EndGesture));
+        let (name, text) = changes.next_back()?.setting()?;
+        changes
+            .all(|it| it.setting().is_some_and(|(other, _)| other == name))
+            .then_some((name, text))
+    }
+
     /// True while any change is queued.
     pub(crate) fn is_busy(&self) -> bool {
         !self.queue.is_empty()

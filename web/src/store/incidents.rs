@@ -1,4 +1,4 @@
-//! The cost of an incident needs a second run, without faults. A lab skips that run to keep up with a drag, so the page adds the cost when it shows it.
+//! The cost of an incident needs a second run, without faults. The worker skips that run to keep up with a drag, so the page adds the cost when it shows it.
 
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_scenario::evaluation::incident::is_incident_metric;
@@ -40,11 +40,11 @@ impl Incidents {
 }
 
 impl State {
-    /// A run of a lab whose incident metrics are on screen, but not measured yet.
+    /// A run whose incident metrics are on screen, but not measured yet.
     pub(crate) fn unmeasured_incident(&self) -> Option<(Shared<Summary>, Seeded)> {
         let is_pinned = self.shown_metrics().iter().any(|metric| is_incident_metric(&metric.id));
         let is_shown = is_pinned || self.layout.section() == Some(Section::Metrics);
-        if !is_shown || self.settings.lab().is_none() || !self.is_settled() {
+        if !is_shown || !self.is_settled() {
             return None;
         }
         let sides = self.race.variants().iter().filter_map(Variant::run).filter(|_| is_pinned);

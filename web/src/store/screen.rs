@@ -10,6 +10,7 @@ use netsplit_session::screen::lesson::{Lesson, Venue};
 use netsplit_session::screen::results::{EarlierRun, Progress, Results, has_same_results};
 use netsplit_session::screen::statement::Statement;
 use netsplit_session::screen::{Screen, misses_own_slo};
+use netsplit_session::session::curves::Point;
 use netsplit_session::session::explainer::{FindingKey, FindingRequest};
 
 use super::message::{Effects, WeakPointsMessage};
@@ -59,6 +60,16 @@ impl State {
         summary.map_or_else(Vec::new, |summary| self.place().preferred_metrics(summary))
     }
 
+    /// The point of the moving slider's curve at the position for which the page awaits a run.
+    fn point_at_thumb(&self) -> Option<&Point> {
+        let accepted = || {
+            let name = self.sliders.last_moved().filter(|_| !self.edits.is_busy())?;
+            Some((name, self.design().control(name)?.text.as_str()))
+        };
+        let (name, text) = self.edits.sole_setting().or_else(accepted)?;
+        self.sliders.point(name, text).filter(|_| !self.is_stale())
+    }
+
     fn results<'a>(&'a self, place: &Lesson<'a>) -> Results<'a> {
         let Self { findings, playback, race, runs, .. } = self;
         let summary = runs.summary().map(|summary| &**summary);
@@ -71,6 +82,7 @@ impl State {
                 false => Progress::Running,
             },
             summary,
+            point: self.point_at_thumb(),
             earlier: self.comparison_run().map(|run| EarlierRun {
                 summary: &run.summary,
                 has_same_design: *run.design == **self.design(),

@@ -509,9 +509,7 @@ impl RunStore {
         let needs_summary = detail >= Detail::Summary;
         let facts = EvaluationContext::new(&run.plan, recording);
         self.recordings.offer_to(&facts);
-        let source = &run.plan.source;
-        let shows_incident =
-            !source.is_lab || source.shown_metrics.iter().any(|id| is_incident_metric(id));
+        let shows_incident = run.plan.source.shown_metrics.iter().any(|id| is_incident_metric(id));
         if self.skips_incidents || !needs_summary || !shows_incident {
             skip_fault_free_run(&facts);
         }

@@ -46,6 +46,7 @@ use crate::finding::outcome::OperationResult;
 use crate::finding::statement::StatementTopic;
 use crate::session::Design;
 use crate::session::checks::{Check, checks};
+use crate::session::curves::Point;
 use crate::session::design::is_lab_design;
 use crate::session::simple_view::default_metrics;
 use check_line::Topics;
@@ -82,6 +83,8 @@ pub struct Screen {
     pub harm_example: Option<Example>,
     /// The ids of the numbers, the headline first.
     pub numbers: Vec<String>,
+    /// The values of those numbers, while the rest of the screen still belongs to an earlier position of a slider.
+    pub preview: Option<Point>,
     /// The run that the numbers come from, if the statement is about other runs.
     pub numbers_caption: Option<String>,
     /// The tiles and the chart of an own design, outside a race.
@@ -218,6 +221,7 @@ impl Screen {
         };
         let figure = view.figure.as_deref().unwrap_or(lesson.figure(results.suggested_figure));
         let beats = beats::of(&statement, view, results);
+        let operation = topic.filter(|_| scorecard.is_none()).and_then(|it| it.operation.clone());
         Self {
             callout: match (&statement, topic.and_then(|topic| topic.cause.as_ref())) {
                 _ if beats.are_written() => Callout::None,
@@ -241,11 +245,12 @@ impl Screen {
                 None => Plot::of_numbers(&numbers, topic, lesson, results),
             },
             topics: Topics::new(view, lesson, topics, &numbers),
+            preview: results
+                .preview(&numbers)
+                .filter(|_| operation.is_none() && lesson.venue != Venue::Quiz),
             numbers,
             numbers_caption: None,
-            operation: topic
-                .filter(|_| scorecard.is_none())
-                .and_then(|topic| topic.operation.clone()),
+            operation,
             scorecard,
             figure: if lesson.venue == Venue::Editor { DIAGRAM } else { figure }.to_owned(),
             weak_points: None,

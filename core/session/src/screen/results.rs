@@ -8,6 +8,7 @@ use crate::finding::clip::Clip;
 use crate::finding::{Finding, FindingOptions};
 use crate::race::differences::Difference;
 use crate::race::trade_off::TradeOff;
+use crate::session::curves::Point;
 use crate::session::simple_view::default_metrics;
 
 /// How far the runs of the current settings are.
@@ -31,6 +32,8 @@ pub struct Results<'a> {
     pub progress: Progress,
     /// The results of the design on screen.
     pub summary: Option<&'a Summary>,
+    /// The run at the position of the slider that is moving, if its curve has that.
+    pub point: Option<&'a Point>,
     /// The run before the last change.
     pub earlier: Option<EarlierRun<'a>>,
     /// The designs that run side by side.
@@ -106,6 +109,13 @@ impl<'a> Results<'a> {
     /// True if the results belong to the current settings.
     pub(super) fn is_current(&self) -> bool {
         matches!(self.progress, Progress::Simulated | Progress::Explained)
+    }
+
+    /// The point that stands in for a run that has not arrived, if it has all of these metrics.
+    pub(super) fn preview(&self, numbers: &[String]) -> Option<Point> {
+        let point =
+            self.point.filter(|_| self.progress == Progress::Running && self.race.is_none())?;
+        numbers.iter().all(|id| point.metric(id).is_some()).then(|| point.clone())
     }
 
     /// The results of each side of a race, or else of the one run.

@@ -94,6 +94,19 @@ impl Point {
     pub fn metric(&self, id: &str) -> Option<&Option<f64>> {
         self.metrics.iter().find(|(metric_id, _)| metric_id == id).map(|(_, value)| value)
     }
+
+    /// A metric of another run, with its value at this point.
+    pub fn measured(&self, metric: &Metric) -> Metric {
+        let value = self.metric(&metric.id).copied().flatten();
+        Metric { value, is_lower_bound: self.lower_bounds.contains(&metric.id), ..metric.clone() }
+    }
+
+    /// A check of another run, with its outcome at this point. Further seeds may refute a pass, so that is pending.
+    pub fn checked<'a>(&self, check: Check<'a>) -> Check<'a> {
+        let is_pending = !self.failed.contains(&check.failure);
+        let holds = if is_pending { CheckOutcome::Undecided } else { CheckOutcome::No };
+        Check { holds, is_pending, says: "", evidence: None, failing_seed: None, ..check }
+    }
 }
 
 /// The known points of one slider, with all other settings fixed.

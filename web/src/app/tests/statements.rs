@@ -2,6 +2,7 @@
 
 use netsplit_labs::presets;
 use netsplit_session::screen::statement::Statement;
+use netsplit_session::session::curves::Point;
 
 use super::*;
 use crate::store::Destination;
@@ -80,4 +81,32 @@ fn a_gain_is_stated_with_its_price() {
         "{:?}",
         state.screen.numbers
     );
+}
+
+#[test]
+fn the_numbers_follow_the_thumb_before_its_run_arrives() {
+    let opened = visit(&own_design());
+    let dragged = drag(Rc::clone(&opened), "global.loss", "5%");
+    let point = Point::of(dragged.runs.summary().unwrap());
+    let with_curve = |point: &Point| {
+        let (control, text) = ("global.loss".to_owned(), "5%".to_owned());
+        let run = opened.runs.newest_id();
+        let response = Response::Point { run, control, text, point: point.clone() };
+        Rc::clone(&opened).after(Action::Received(Box::new(response)))
+    };
+    let slide = |text| set_control("global.loss", text, true);
+    let queued = with_curve(&point).post(slide("5%"));
+    assert_eq!(queued.screen.preview.as_ref(), Some(&point), "in the frame of the move");
+    assert_eq!(queued.screen.statement, Statement::Pending);
+    let accepted = with_curve(&point).after(slide("5%"));
+    assert_eq!(accepted.screen.preview.as_ref(), Some(&point), "while the worker runs it");
+    assert_eq!(settle(accepted).screen.preview, None);
+    let after_other = with_curve(&point).post(set_control("global.latency", "9ms", false));
+    for state in [
+        with_curve(&point).post(slide("6%")),
+        with_curve(&Point::default()).post(slide("5%")),
+        after_other.post(slide("5%")),
+    ] {
+        assert_eq!(state.screen.preview, None);
+    }
 }
