@@ -97,7 +97,7 @@ fn has_nextest() -> bool {
 
 fn test_command(full: bool) -> Command {
     let mut cargo = if has_nextest() {
-        command("cargo", ["nextest", "run"])
+        command("cargo", ["nextest", "run", "--config-file=xtask/nextest.toml"])
     } else {
         command("cargo", ["test", "--tests"])
     };
