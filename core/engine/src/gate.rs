@@ -11,7 +11,7 @@
 //! binds an attempt to the callee instance at the other end of its connection.
 
 use std::any::Any;
-use std::fmt::Debug;
+use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -249,7 +249,7 @@ pub trait Caller {
 }
 
 /// The configuration and factory of a [`Gate`] (admission control policy). The settings may be replaced during a run.
-pub trait GateSettings: Any + Debug + Send + Sync {
+pub trait GateSettings: Any + Send + Sync {
     /// Creates a gate (admission control policy). `local` is the time on the caller's clock.
     fn gate(&self, local: Instant) -> Box<dyn Gate>;
 
@@ -261,6 +261,13 @@ pub trait GateSettings: Any + Debug + Send + Sync {
     /// True if each connection multiplexes concurrent attempts, as in HTTP/2. Their messages are then delivered in order.
     fn multiplexes(&self) -> bool {
         false
+    }
+}
+
+/// A supertrait would put the formatting code of every implementation into the page's download.
+impl fmt::Debug for dyn GateSettings {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("GateSettings").finish_non_exhaustive()
     }
 }
 

@@ -1,6 +1,6 @@
 //! Remembers the reader's place in each lab, and the completed labs, in local storage.
 
-use std::collections::BTreeMap;
+use netsplit_base::collections::SortedMap;
 
 use serde::{Deserialize, Serialize};
 use yew::prelude::*;
@@ -51,7 +51,7 @@ fn write(key: &str, value: &str) {
     browser::storage().inspect(|storage| drop(storage.set_item(key, value)));
 }
 
-fn places() -> BTreeMap<String, Place> {
+fn places() -> SortedMap<String, Place> {
     serde_json::from_str(&read(PLACES_KEY)).unwrap_or_default()
 }
 

@@ -1,7 +1,7 @@
 //! The settings of a node's driver, and what they tell the simulation about the node.
 
 use std::any::Any;
-use std::fmt::Debug;
+use std::fmt;
 
 use netsplit_base::time::Span;
 
@@ -39,7 +39,7 @@ pub enum ConsistencyLevel {
 }
 
 /// The configuration and factory of a node's [`Driver`] (its stateful part). The settings may be replaced during a run.
-pub trait MachineSettings: Any + Debug + Send + Sync {
+pub trait MachineSettings: Any + Send + Sync {
     /// Creates the driver of one process. `number` is the process's index within its node, and `processes` is the node's process count.
     fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver>;
 
@@ -96,6 +96,13 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
     /// True if the node rejects transactions with an outdated fencing token.
     fn fences(&self) -> bool {
         false
+    }
+}
+
+/// A supertrait would put the formatting code of every implementation into the page's download.
+impl fmt::Debug for dyn MachineSettings {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("MachineSettings").finish_non_exhaustive()
     }
 }
 

@@ -27,9 +27,16 @@ pub struct RunSnapshot<'a> {
 }
 
 /// A table of the data in a node's processes, which can be read at any instant of a recording.
-pub trait NodeTable: fmt::Debug + Send + Sync {
+pub trait NodeTable: Send + Sync {
     /// The contents of the table at the snapshot's instant.
     fn at(&self, moment: &RunSnapshot<'_>) -> StateTable;
+}
+
+/// A supertrait would put the formatting code of every implementation into the page's download.
+impl fmt::Debug for dyn NodeTable {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("NodeTable").finish_non_exhaustive()
+    }
 }
 
 impl RunSnapshot<'_> {

@@ -2,8 +2,8 @@
 //! dedicated coordinators or spares.
 
 use crate::driver::{ConsistencyLevel, Driver, Replica};
-use std::collections::BTreeMap;
 
+use netsplit_base::collections::SortedMap;
 use netsplit_base::random::RandomKey;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -38,7 +38,7 @@ pub(super) struct QuorumReplica {
 type RecordKey = (Option<u32>, u32);
 
 /// Merges a record into a checkpoint, keeping the newest version of each key and dropping hints that were handed off.
-fn compact_record(records: &mut BTreeMap<RecordKey, Record>, record: Record) {
+fn compact_record(records: &mut SortedMap<RecordKey, Record>, record: Record) {
     let version = |record: &Record| match *record {
         Record::Copy { copy, .. } | Record::Hint { copy, .. } => Some(copy),
         Record::HandedOver { .. } => None,

@@ -9,7 +9,6 @@
 //! The segments neither overlap nor leave gaps, so they add up to the latency.
 
 use std::cell::OnceCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use netsplit_base::collections::{SortedMap, SortedSet};
@@ -40,7 +39,7 @@ pub(super) struct Segment {
 pub(super) struct TracedRun<'a> {
     pub(super) plan: &'a Plan,
     pub(super) recording: &'a Recording,
-    pub(super) request_traces: BTreeMap<u32, CallTree>,
+    pub(super) request_traces: SortedMap<u32, CallTree>,
     pub(super) conditions: RunConditions<'a>,
     pub(super) observation_index: ObservationIndex<'a>,
     pub(super) lineage: Rc<Lineage>,

@@ -1,6 +1,6 @@
 //! The data that a saga step can change.
 
-use std::collections::BTreeSet;
+use netsplit_base::collections::SortedSet;
 
 use super::CallTarget;
 use super::pairing::{Procedure, column_changes};
@@ -11,11 +11,11 @@ use crate::vocabulary::{RequestKind, Verb};
 #[derive(Default)]
 pub struct Footprint {
     /// The write transactions that the call can run.
-    pub procedures: BTreeSet<Procedure>,
+    pub procedures: SortedSet<Procedure>,
     /// The nodes that the call writes to without a transaction, including the services on the way.
-    pub nodes: BTreeSet<u16>,
+    pub nodes: SortedSet<u16>,
     /// The node and endpoint of each handler that the call can run.
-    pub handlers: BTreeSet<(u16, u16)>,
+    pub handlers: SortedSet<(u16, u16)>,
     /// The brokers and topics that the call publishes to.
     pub topics: Vec<(u16, RequestKind)>,
 }

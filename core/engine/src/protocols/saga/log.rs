@@ -2,8 +2,7 @@
 //!
 //! For background on replicating the coordinator, see Gray and Lamport 2006, "Consensus on transaction commit", section 5.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::machine::Output;
 use netsplit_base::random::RandomKey;
 
@@ -250,19 +249,19 @@ pub struct Archive<P> {
     /// The position up to which the log has been read.
     pub cursor: Cursor,
     /// The transactions that the last recovery found unfinished.
-    pub unfinished: BTreeSet<u64>,
+    pub unfinished: SortedSet<u64>,
     records: Vec<P>,
     /// The indices in `records` of each transaction.
-    indices: BTreeMap<u64, Vec<usize>>,
+    indices: SortedMap<u64, Vec<usize>>,
 }
 
 impl<P> Default for Archive<P> {
     fn default() -> Self {
         Self {
             cursor: Cursor::default(),
-            unfinished: BTreeSet::new(),
+            unfinished: SortedSet::new(),
             records: Vec::new(),
-            indices: BTreeMap::new(),
+            indices: SortedMap::new(),
         }
     }
 }

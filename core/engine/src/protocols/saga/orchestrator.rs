@@ -3,8 +3,6 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use std::collections::BTreeSet;
-
 use netsplit_base::collections::SortedSet;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
@@ -51,7 +49,7 @@ pub(super) struct OrchestratorDriver {
     skipped_compensations: VecDeque<IdempotencyKey>,
     timers: KeyedTimers<Timeout>,
     pending_commands: PendingCommands<IdempotencyKey>,
-    in_progress: BTreeSet<u64>,
+    in_progress: SortedSet<u64>,
 }
 
 /// The steps of the saga that a request with this key starts.
@@ -86,7 +84,7 @@ impl OrchestratorDriver {
             skipped_compensations: VecDeque::new(),
             timers: KeyedTimers::new(timer),
             pending_commands: PendingCommands::default(),
-            in_progress: BTreeSet::new(),
+            in_progress: SortedSet::new(),
         }
     }
 

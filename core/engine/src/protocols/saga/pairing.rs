@@ -3,9 +3,7 @@
 //! A scenario names only the action and compensation handlers, so the matches are inferred from the data that the transactions change. The best match
 //! makes the opposite change. Next comes a transaction that writes the same column, then one in the same database, then any other.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use netsplit_base::collections::collect_map;
+use netsplit_base::collections::{SortedMap, SortedSet, collect_map};
 use netsplit_machines::transactions::saga::IdempotencyKey;
 
 use super::footprint::Footprint;
@@ -50,15 +48,15 @@ pub struct Undo {
 #[non_exhaustive]
 pub struct Pairing {
     /// The write transactions that the step's action can run.
-    pub actions: BTreeSet<Procedure>,
+    pub actions: SortedSet<Procedure>,
     /// The transactions of the compensation, each with the transactions that it undoes.
-    pub compensations: BTreeMap<Procedure, Undo>,
+    pub compensations: SortedMap<Procedure, Undo>,
 }
 
 /// A cache of [`Pairing`]s (saga actions matched to their compensations), by orchestrator, step and request type.
 #[derive(Default)]
 #[non_exhaustive]
-pub struct Pairings(BTreeMap<(usize, u32, RequestKind), Pairing>);
+pub struct Pairings(SortedMap<(usize, u32, RequestKind), Pairing>);
 
 impl Pairings {
     /// Matches the compensating transactions of the saga step `key` to those of its action, for request type `kind`. The result is cached.
@@ -146,6 +144,10 @@ fn compensation_match(
 }
 
 /// The writing transactions that a call can run.
-fn reachable_procedures(plan: &Plan, target: CallTarget, kind: RequestKind) -> BTreeSet<Procedure> {
+fn reachable_procedures(
+    plan: &Plan,
+    target: CallTarget,
+    kind: RequestKind,
+) -> SortedSet<Procedure> {
     Footprint::of_call(plan, target, kind).procedures
 }

@@ -15,7 +15,7 @@
 //! Sources: Terry et al. 1994, "Session guarantees for weakly consistent replicated data", section 4 (read sets and write sets); Lloyd et al.
 //! 2011, "Don't settle for eventual", section 4.2 (the context of a client).
 
-use std::collections::BTreeMap;
+use netsplit_base::collections::SortedMap;
 
 use crate::vocabulary::written_by;
 
@@ -36,13 +36,13 @@ type VersionHistory = Vec<(u32, u64)>;
 #[derive(Default)]
 pub(super) struct CausalDependencies {
     /// The user of each request.
-    user_by_request: BTreeMap<u32, UserId>,
+    user_by_request: SortedMap<u32, UserId>,
     /// The version history of each user, key and store.
-    histories: BTreeMap<(UserId, u32, u16), VersionHistory>,
+    histories: SortedMap<(UserId, u32, u16), VersionHistory>,
     /// For each reader and author, the request id of the author's newest write that the reader depends on, directly or transitively.
-    dependencies_by_reader: BTreeMap<UserId, BTreeMap<UserId, u32>>,
+    dependencies_by_reader: SortedMap<UserId, SortedMap<UserId, u32>>,
     /// The writes that each reader has come to depend on, as `(id of the newest request at that time, write)`.
-    dependency_log: BTreeMap<UserId, Vec<(u32, u32)>>,
+    dependency_log: SortedMap<UserId, Vec<(u32, u32)>>,
 }
 
 impl CausalDependencies {

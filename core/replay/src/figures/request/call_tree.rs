@@ -5,8 +5,7 @@
 //! task:                                    queue | work | call | work
 //! ```
 
-use std::collections::BTreeMap;
-
+use netsplit_base::collections::SortedMap;
 use netsplit_base::status::Status;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::TaskId;
@@ -27,8 +26,8 @@ pub struct CallTree {
     pub calls: Vec<Call>,
     /// The tasks that served the calls' attempts.
     pub tasks: Vec<Task>,
-    call_indices: BTreeMap<CallId, usize>,
-    tasks_at: BTreeMap<TaskId, usize>,
+    call_indices: SortedMap<CallId, usize>,
+    tasks_at: SortedMap<TaskId, usize>,
 }
 
 /// One remote call in a request's call tree, including all of its attempts and the waits between them.
@@ -105,8 +104,8 @@ pub struct Task {
 }
 
 /// Builds the call tree of each request in `steps`, keyed by request number. `end` is the end of the run.
-pub fn call_trees(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<u32, CallTree> {
-    let mut journeys: BTreeMap<u32, CallTree> = BTreeMap::new();
+pub fn call_trees(shape: &Shape, steps: &[Step], end: Instant) -> SortedMap<u32, CallTree> {
+    let mut journeys: SortedMap<u32, CallTree> = SortedMap::new();
     for step in steps {
         journeys
             .entry(step.request)

@@ -1,9 +1,8 @@
 //! The driver of a 2PC coordinator: it turns requests into commands to participants.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use netsplit_base::collections::SortedMap;
+use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::machine::Output;
 use netsplit_engine::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::packet::{Packet, Request};
@@ -36,9 +35,9 @@ pub(super) struct CoordinatorDriver {
     incarnation: u32,
     timers: KeyedTimers<u64>,
     /// The requests that await a response.
-    pending_requests: BTreeSet<TaskId>,
+    pending_requests: SortedSet<TaskId>,
     in_flight_commands: PendingCommands<BranchId>,
-    under_way: BTreeSet<u64>,
+    under_way: SortedSet<u64>,
     /// The route to each key's shard, keyed by the route to the shard router.
     shard_directories: SortedMap<u16, Vec<u16>>,
 }
@@ -85,12 +84,12 @@ impl CoordinatorDriver {
             incarnation: 0,
             log,
             archive: Archive::default(),
-            pending_requests: BTreeSet::new(),
+            pending_requests: SortedSet::new(),
             machine: Coordinator::recover(settings.timeouts, 0, &[], &mut Vec::new()),
             settings,
             timers: KeyedTimers::new(timer),
             in_flight_commands: PendingCommands::default(),
-            under_way: BTreeSet::new(),
+            under_way: SortedSet::new(),
             shard_directories: SortedMap::new(),
         }
     }

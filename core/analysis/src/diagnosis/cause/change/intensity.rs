@@ -92,7 +92,7 @@ fn spread_errors(pair: RunPair<'_>, growth: &CauseGrowth) -> Sentence {
     const MAX_NAMES: usize = 3;
     let shape = &pair.bad.plan.shape;
     let mut places = [&[growth.cause.place], &growth.other_nodes[..]].concat();
-    places.sort_by_key(|place| place.node(shape));
+    netsplit_base::sort::by_key(&mut places, |place| place.node(shape));
     let names: Vec<_> =
         places.iter().map(|it| sentence![Site::new(shape, *it, false).node()]).collect();
     let nodes = if names.len() > MAX_NAMES {

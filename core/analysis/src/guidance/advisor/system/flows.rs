@@ -1,7 +1,6 @@
 //! Estimates the request rate at each handler from the workload and the call graph.
 
-use std::collections::BTreeMap;
-
+use netsplit_base::collections::SortedMap;
 use netsplit_engine::driver::FanOut;
 use netsplit_engine::plan::{Load, MixSettings, Op};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
@@ -10,11 +9,11 @@ use super::{Flow, MAX_CALL_DEPTH, System};
 
 impl System<'_> {
     /// Estimates the request rate of every flow, by following client traffic through the call graph.
-    pub(super) fn estimate_flows(&self) -> BTreeMap<Flow, f64> {
-        let mut flow_rates = BTreeMap::new();
+    pub(super) fn estimate_flows(&self) -> SortedMap<Flow, f64> {
+        let mut flow_rates = SortedMap::new();
         let mut frontier = self.client_flows();
         for _ in 0..MAX_CALL_DEPTH {
-            let mut next_frontier = BTreeMap::new();
+            let mut next_frontier = SortedMap::new();
             for (flow, rate) in &frontier {
                 *flow_rates.entry(*flow).or_insert(0.0) += rate;
                 for (to, fan_out) in self.downstream_flows(*flow) {
@@ -88,8 +87,8 @@ impl System<'_> {
     }
 
     /// The traffic that clients send.
-    fn client_flows(&self) -> BTreeMap<Flow, f64> {
-        let mut flow_rates = BTreeMap::new();
+    fn client_flows(&self) -> SortedMap<Flow, f64> {
+        let mut flow_rates = SortedMap::new();
         let clients = self.plan.shape.client_routes.iter();
         for (settings, route) in self.plan.settings[0].nodes.iter().zip(clients) {
             let (Some(workload), Some(route)) = (&settings.workload, route) else {

@@ -4,6 +4,7 @@ mod flows;
 
 use std::collections::BTreeMap;
 
+use netsplit_base::collections::SortedMap;
 use netsplit_base::collections::SortedSet;
 
 use netsplit_base::params::{Field, Issues, Path};
@@ -32,7 +33,7 @@ pub(crate) struct System<'a> {
     /// The routes that follow call policies.
     policy_routes: Vec<u16>,
     /// The requests per second of each flow, without failures.
-    flow_rates: BTreeMap<Flow, f64>,
+    flow_rates: SortedMap<Flow, f64>,
     /// For each node, the worst-case retry amplification downstream, and the node that receives it.
     retry_amplification: Vec<(u32, u16)>,
     /// For each node, whether every incoming call propagates a deadline.
@@ -66,7 +67,7 @@ impl<'a> System<'a> {
             scenario,
             plan,
             policy_routes: Vec::new(),
-            flow_rates: BTreeMap::new(),
+            flow_rates: SortedMap::new(),
             retry_amplification: Vec::new(),
             inherits_deadline: Vec::new(),
             back_edges: SortedSet::new(),
