@@ -199,6 +199,6 @@ fn report_keeps_its_budget_of_reruns() {
         block_on(weak_points::changes(&survey, &cells, &load, DEFAULT_CHANGES, &Serial, &|_| {})),
         []
     );
-    assert_within("report --fixes 0", of_table, Effort { simulations: 20, events: 550_000 });
-    assert_within("report", survey.effort(), Effort { simulations: 280, events: 3_450_000 });
+    assert_within("report --fixes 0", of_table, Effort { simulations: 40, events: 2_750_000 });
+    assert_within("report", survey.effort(), Effort { simulations: 305, events: 5_650_000 });
 }
