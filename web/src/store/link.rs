@@ -138,13 +138,8 @@ fn view_for(state: &State, is_embed: bool) -> View {
         proof: proof.map(|check| check.id().to_owned()),
         select: linked_selection(state),
         is_embed,
-        sides: if state.race.is_experiment() && !is_embed {
-            Sides::Experiment
-        } else {
-            Sides::Designs
-        },
         title: state.title().filter(|title| *title != state.heading()).map(str::to_owned),
-        ..view_of_runs(state)
+        ..view_of_runs(state, is_embed)
     };
     add_weak_points(state, &mut view);
     // The step opens its race again. An embed lists the sides, so that its host reserves their height.
@@ -212,7 +207,7 @@ fn linked_selection(state: &State) -> Option<String> {
 }
 
 /// The design, the seed and the run to compare with.
-fn view_of_runs(state: &State) -> View {
+fn view_of_runs(state: &State, is_embed: bool) -> View {
     let LinkedRuns { main: (design, seed), reference, .. } = LinkedRuns::of(state);
     let prefix = (**state.address.link_prefix()).clone();
     let mut view = View { design: prefix, seed: Some(seed), ..View::default() };
@@ -220,6 +215,9 @@ fn view_of_runs(state: &State) -> View {
     if let Some(sides) = linked_sides(state) {
         view.names = sides.map(|side| Some(side.name).filter(|name| !name.is_empty()));
         view.baseline = encoded;
+        if state.race.is_experiment() && !is_embed {
+            view.sides = Sides::Experiment;
+        }
         view.fix = state.race.fix_statement().map(str::to_owned);
     } else if reference.is_some_and(|run| *run.0 != *design || run.1 != seed) {
         view.earlier = encoded.filter(|_| !state.hides_comparison());

@@ -124,6 +124,25 @@ pub enum Callout {
 }
 
 impl Callout {
+    /// `is_written` is true on a screen that is about a written text.
+    fn of(
+        statement: &Statement,
+        topic: Option<&StatementTopic>,
+        beats: &Beats,
+        results: &Results<'_>,
+        is_written: bool,
+    ) -> Self {
+        match (statement, topic.and_then(|topic| topic.cause.as_ref())) {
+            _ if beats.are_written() => Self::None,
+            (Statement::Headline(_), _) if results.race.is_none() => Self::None,
+            (Statement::Headline(_), _) => Self::All,
+            (Statement::Diagnosis(_) | Statement::Impact(_), _) => Self::OfCloseUps,
+            (_, Some(_)) => Self::WithoutCause,
+            _ if is_written => Self::OnTopic,
+            _ => Self::All,
+        }
+    }
+
     /// True if a frame of the loop `clip` leaves out its callout. The sides of a race have different callouts, so they pass no figure.
     pub fn is_hidden(
         &self,
@@ -222,16 +241,9 @@ impl Screen {
         let figure = view.figure.as_deref().unwrap_or(lesson.figure(results.suggested_figure));
         let beats = beats::of(&statement, view, results);
         let operation = topic.filter(|_| scorecard.is_none()).and_then(|it| it.operation.clone());
+        let is_written = subject.is_written() || is_about_answer;
         Self {
-            callout: match (&statement, topic.and_then(|topic| topic.cause.as_ref())) {
-                _ if beats.are_written() => Callout::None,
-                (Statement::Headline(_), _) if results.race.is_none() => Callout::None,
-                (Statement::Headline(_), _) => Callout::All,
-                (Statement::Diagnosis(_) | Statement::Impact(_), _) => Callout::OfCloseUps,
-                (_, Some(_)) => Callout::WithoutCause,
-                _ if subject.is_written() || is_about_answer => Callout::OnTopic,
-                _ => Callout::All,
-            },
+            callout: Callout::of(&statement, topic, &beats, results, is_written),
             harm_example: current_finding(results)
                 .filter(|_| {
                     matches!(statement, Statement::Change(..)) && lesson.venue != Venue::Editor
