@@ -248,6 +248,16 @@ fn a_busy_queue_is_judged_by_its_seeds() {
 }
 
 #[test]
+fn seeds_stop_once_no_further_one_can_save_an_slo() {
+    // Half of the seeds overload this queue so far that one of them outweighs 19 without a miss.
+    let nodes = "app: { kind: service, threads: 1, handlers: { any: [{ work: exp(9.9ms) }] } }";
+    let text = design(nodes, "rate: 100/s", "slos: [p99 <= 400ms]");
+    let slo = &settled(&text, lucky_seed(&text)).objectives[0];
+    let seeds = slo.says.split(' ').nth(1).and_then(|count| count.parse::<u32>().ok());
+    assert!(slo.holds == No && seeds.is_some_and(|seeds| seeds < 8), "{}", slo.says);
+}
+
+#[test]
 fn a_busy_worker_is_judged_by_its_seeds() {
     // The same queue, behind a broker.
     let nodes = service("{ publish: jobs, to: bus }")

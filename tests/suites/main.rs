@@ -84,6 +84,8 @@ mod planted_bugs;
 #[cfg(not(target_arch = "wasm32"))]
 mod pods;
 #[cfg(not(target_arch = "wasm32"))]
+mod prefixes;
+#[cfg(not(target_arch = "wasm32"))]
 mod products;
 #[cfg(not(target_arch = "wasm32"))]
 mod promises;

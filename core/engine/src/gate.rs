@@ -107,8 +107,10 @@ pub enum Assignment {
     Unavailable,
 }
 
+crate::cloning::cloneable!(pub Gate: CloneGate);
+
 /// Admission control for the attempts of one calling process on one route (caller-to-callee edge), such as a circuit breaker or a bulkhead.
-pub trait Gate {
+pub trait Gate: CloneGate {
     /// Applies new settings during a run.
     fn configure(&mut self, settings: &dyn GateSettings);
 

@@ -46,6 +46,7 @@
     reason = "short functions that most events run; `cargo xtask bench instructions` shows the gain"
 )]
 
+mod cloning;
 pub mod driver;
 pub mod gate;
 pub mod kernel;

@@ -7,10 +7,10 @@
 //!
 //! Each payload type gets its table on first use, so a new protocol registers nothing here.
 
-use netsplit_base::collections::SortedMap;
 use std::any::{Any, TypeId};
-use std::rc::Rc;
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
+use netsplit_base::collections::SortedMap;
 use slotmap::{SlotMap, new_key_type};
 
 new_key_type! {
@@ -25,23 +25,53 @@ pub struct PayloadHandle {
 }
 
 /// The payload store for all in-flight protocol messages.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct PayloadStore {
     /// One table for each message type.
     tables: Vec<(TypeId, Box<dyn MessageTable>)>,
     /// The shared storage of each node.
-    shared_storage: SortedMap<u16, Rc<dyn Any>>,
+    shared_storage: SortedMap<u16, Box<dyn Storage>>,
 }
 
+/// Data that several processes of one simulation may refer to. A clone copies the data, so that it belongs to the cloned simulation alone.
+#[derive(Default)]
+pub struct Shared<T>(Arc<RwLock<T>>);
+
+impl<T> Shared<T> {
+    /// Borrows the data. Only one thread uses it, so this never waits.
+    pub fn read(&self) -> RwLockReadGuard<'_, T> {
+        self.0.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Borrows the data exclusively. Every other borrow must have ended.
+    pub fn write(&self) -> RwLockWriteGuard<'_, T> {
+        self.0.write().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl<T: Clone> Clone for Shared<T> {
+    fn clone(&self) -> Self {
+        Self(Arc::new(RwLock::new(self.read().clone())))
+    }
+}
+
+/// A [`Shared`] of any type.
+trait Storage: Any + CloneStorage {}
+
+impl<T: Clone + Send + Sync + 'static> Storage for Shared<T> {}
+
+crate::cloning::cloneable!(Storage: CloneStorage);
+crate::cloning::cloneable!(MessageTable: CloneMessageTable);
+
 /// The table of in-flight messages of one type.
-trait MessageTable: Any {
+trait MessageTable: Any + CloneMessageTable {
     fn copy(&mut self, key: MessageKey) -> Option<MessageKey>;
     fn discard(&mut self, key: MessageKey);
     fn len(&self) -> usize;
     fn as_any(&mut self) -> &mut dyn Any;
 }
 
-impl<M: Clone + 'static> MessageTable for SlotMap<MessageKey, M> {
+impl<M: Clone + Send + Sync + 'static> MessageTable for SlotMap<MessageKey, M> {
     fn copy(&mut self, key: MessageKey) -> Option<MessageKey> {
         let copy = self.get(key).cloned()?;
         Some(self.insert(copy))
@@ -62,7 +92,7 @@ impl<M: Clone + 'static> MessageTable for SlotMap<MessageKey, M> {
 
 impl PayloadStore {
     /// Stores a message and returns the handle to send.
-    pub fn post<M: Clone + 'static>(&mut self, message: M) -> PayloadHandle {
+    pub fn post<M: Clone + Send + Sync + 'static>(&mut self, message: M) -> PayloadHandle {
         let message_type = TypeId::of::<M>();
         let existing_table =
             self.tables.iter().position(|(table_type, _)| *table_type == message_type);
@@ -99,10 +129,10 @@ impl PayloadStore {
 
     /// Storage shared by all processes of a node, for data that their messages refer to by id. Created on first use; always use the
     /// same `T` for a node.
-    pub fn shared<T: Default + 'static>(&mut self, node: u16) -> Rc<T> {
+    pub fn shared<T: Clone + Default + Send + Sync + 'static>(&mut self, node: u16) -> Shared<T> {
         let entry = self.shared_storage.entry(node);
-        let storage = entry.or_insert_with(|| Rc::new(T::default()));
-        Rc::clone(storage).downcast().unwrap_or_default()
+        let storage: &dyn Any = &**entry.or_insert_with(|| Box::new(Shared::<T>::default()));
+        storage.downcast_ref().map_or_default(|Shared(data)| Shared(Arc::clone(data)))
     }
 
     /// Number of stored messages.

@@ -5,7 +5,6 @@
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_scenario::evaluation::defaults::symptom_ids;
-use netsplit_scenario::evaluation::recordings::Effort;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 
@@ -83,13 +82,13 @@ impl RunDiagnosis {
     }
 }
 
-/// The causes of the symptoms. The traced rerun also gives the store the run's [`Detail::Profile`].
+/// The causes of the symptoms. Their trace also gives the store the run's [`Detail::Profile`].
 async fn trace(run: &Run, key: &RunKey, symptoms: &[String], slices: &Slices) -> Option<Profile> {
-    let mut profiler = FocusedProfiler::new(run, key.seed, symptoms, MAX_EVENTS_TO_TRACE)?;
+    let tracer = slices.store().tracer(key, &run.plan, &run.recording);
+    let mut profiler = FocusedProfiler::new(run, tracer, symptoms, MAX_EVENTS_TO_TRACE)?;
     if slices.store().peek(key, Detail::Profile).is_none() {
         profiler = profiler.with_whole_run();
     }
-    slices.store().recordings.count(Effort::STARTED);
     slices.finish(|events| profiler.advance(events)).await;
     let (profile, of_whole_run) = profiler.finish();
     if let Some(of_whole_run) = of_whole_run {

@@ -156,6 +156,11 @@ impl SeedCheck {
         if self.needs_seed() { Progress::Running } else { Progress::Ended }
     }
 
+    /// True if an SLO is certain not to pass.
+    pub(crate) fn has_refuted_slo(&self) -> bool {
+        self.questions.iter().any(Question::is_refuted)
+    }
+
     /// The simulations so far.
     pub(crate) fn effort(&self) -> Effort {
         Effort { simulations: self.tried.into(), events: self.events }
@@ -242,9 +247,19 @@ impl SeedCheck {
 }
 
 impl Question {
+    /// True if no further seed can make the SLO pass.
+    fn is_refuted(&self) -> bool {
+        self.failure.is_some()
+            && match self.reason {
+                Reason::Guarantee | Reason::Election => true,
+                Reason::Chance(_) => self.bursts.as_ref().is_some_and(Bursts::is_refuted),
+            }
+    }
+
     fn is_open(&self) -> bool {
         match self.reason {
-            Reason::Guarantee | Reason::Election => self.failure.is_none(),
+            _ if self.is_refuted() => false,
+            Reason::Guarantee | Reason::Election => true,
             Reason::Chance(pooled) => {
                 pooled.is_some_and(|pooled| !is_confirmed(pooled))
                     || self.bursts.as_ref().is_some_and(Bursts::needs_seed)

@@ -3,6 +3,8 @@
 //! A run is a pure function of its key, so anything that is evicted can be computed again. Results take tens of kilobytes and recordings
 //! megabytes, so a run loses its recording first. The pinned run and the most recently used run are never evicted.
 
+mod eviction;
+
 use std::cell::OnceCell;
 use std::sync::Arc;
 
@@ -15,12 +17,11 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
-use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_engine::simulation::{Progress, RequestTrace, Simulation};
 use netsplit_replay::figures::Figure;
 use netsplit_replay::figures::cursor::Query;
 use netsplit_replay::replay::{Replay, narration};
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
-use netsplit_scenario::evaluation::harm_list::Work;
 use netsplit_scenario::evaluation::incident::is_incident_metric;
 use netsplit_scenario::evaluation::recordings::{Effort, Recordings};
 use netsplit_scenario::runner::evaluate;
@@ -29,6 +30,8 @@ use netsplit_scenario::scenario::scenario_text::ScenarioText;
 use netsplit_scenario::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
 
+use super::Tracer;
+use super::first_trace::FirstRun;
 use super::other_seeds::SeedFindings;
 use super::seeds::{Design, RunResults};
 use crate::diagnosis::cause::change::{Profile, Profiler};
@@ -37,12 +40,6 @@ use crate::diagnosis::sliced::RunDiagnosis;
 use crate::guidance::RunOutcome;
 use crate::guidance::simulator::Run as MeasuredRun;
 use crate::views::Viewer;
-
-/// Estimated bytes of a run's metrics, verdicts and figure.
-const RESULT_BYTES: usize = 32_000;
-
-/// Estimated bytes of a process, link, message or timeline span.
-const ITEM_BYTES: usize = 128;
 
 /// The inputs that determine a run, for a given engine version.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -112,7 +109,7 @@ pub enum Detail {
     Summary,
     /// Also its recording, with the trace.
     Recording,
-    /// Its summary and the causes of its results, which take a second simulation. A truncated run has no profile.
+    /// Its summary and the causes of its results, which may take a second simulation. A truncated run has no profile.
     Profile,
 }
 
@@ -209,22 +206,6 @@ impl StoredRun {
         let figure = recorded.replay().figure_for(&view.figure, view.at);
         self.picture = Some(Picture { view, frame, figure });
     }
-
-    fn result_bytes(&self) -> usize {
-        let flows = self.outcome.iter().flat_map(|outcome| outcome.harms().flows.values());
-        let work_bytes = flows.map(|flow| flow.work.len()).sum::<usize>() * size_of::<Work>();
-        let Some(summary) = &self.summary else {
-            return RESULT_BYTES + work_bytes;
-        };
-        let rows = summary.state_timelines.iter().flat_map(|timeline| &timeline.rows);
-        let items = rows.map(|row| row.spans.len()).sum::<usize>()
-            + summary.topology.processes.len()
-            + summary.topology.links.len()
-            + self.picture.as_ref().map_or(0, |picture| picture.frame.messages.len());
-        let lines = summary.charts.iter().flat_map(|chart| &chart.lines);
-        let chart_bytes: usize = lines.map(|line| size_of_val(line.values.as_slice())).sum();
-        RESULT_BYTES + items * ITEM_BYTES + chart_bytes + work_bytes
-    }
 }
 
 /// The work in progress.
@@ -237,7 +218,7 @@ struct Task {
 }
 
 enum Stage {
-    Simulate(Box<Simulation>),
+    Simulate(Box<FirstRun>),
     /// Evaluation cannot be interrupted, so it has a slice of its own.
     Evaluate(Arc<Recording>),
     Profile(Box<Profiler>),
@@ -250,6 +231,8 @@ pub struct RunStore {
     runs: Vec<(RunKey, StoredRun)>,
     task: Option<Task>,
     pinned: Option<RunKey>,
+    /// The run whose causes will probably be asked for, with its trace once it has one.
+    explained: Option<(RunKey, Option<Arc<RequestTrace>>)>,
     skips_incidents: bool,
     pub(crate) recordings: Recordings,
 }
@@ -390,10 +373,34 @@ impl RunStore {
         self.trim();
     }
 
+    /// Announces that the causes of a run will be asked for. If it is still to be simulated, it may trace them at once.
+    pub fn expect_causes(&mut self, key: &RunKey) {
+        self.explained.take_if(|(other, _)| other != key);
+        self.explained.get_or_insert_with(|| (key.clone(), None));
+    }
+
+    /// The trace of a run whose causes need no rerun.
+    pub fn trace(&self, key: &RunKey) -> Option<&Arc<RequestTrace>> {
+        self.explained.as_ref().filter(|(other, _)| other == key)?.1.as_ref()
+    }
+
+    /// The source of the steps of a run's requests.
+    pub(crate) fn tracer(&self, key: &RunKey, plan: &Arc<Plan>, recording: &Recording) -> Tracer {
+        self.trace(key).cloned().map_or_else(
+            || {
+                self.recordings.count(Effort::STARTED);
+                Tracer::rerun(plan, recording, key.seed)
+            },
+            Tracer::Known,
+        )
+    }
+
     /// The simulation of a run that is in progress, and the number of its events so far.
     pub fn simulation(&self, key: &RunKey) -> Option<(&Simulation, u64)> {
         match self.task.as_ref().filter(|task| task.run.key == *key)? {
-            Task { stage: Stage::Simulate(simulation), events, .. } => Some((simulation, *events)),
+            Task { stage: Stage::Simulate(first), events, .. } => {
+                Some((&first.simulation, *events))
+            }
             _ => None,
         }
     }
@@ -406,9 +413,9 @@ impl RunStore {
     /// Truncates a run that is being simulated, and changes its key so that it never stands in for the complete run.
     pub fn cut_short(&mut self, run: &mut PlannedRun) {
         if let Some(task) = self.task.as_mut().filter(|task| task.run.key == run.key)
-            && let Stage::Simulate(simulation) = &mut task.stage
+            && let Stage::Simulate(first) = &mut task.stage
         {
-            simulation.cut_short();
+            first.simulation.cut_short();
             run.key.stopped_after = Some(task.events);
             task.run.key.stopped_after = Some(task.events);
         }
@@ -445,7 +452,8 @@ impl RunStore {
             Some((Some(RecordedRun { plan, recording, .. }), Some(summary)))
                 if detail == Detail::Profile =>
             {
-                Stage::Profile(Box::new(Profiler::new(plan, recording, summary.clone(), seed)))
+                let tracer = self.tracer(&run.key, plan, recording);
+                Stage::Profile(Box::new(Profiler::with(plan, recording, summary.clone(), tracer)))
             }
             Some((Some(recorded), _)) => Stage::Evaluate(Arc::clone(&recorded.recording)),
             _ if !is_traced && let Some(recording) = self.recordings.find(&run.plan, seed) => {
@@ -453,13 +461,15 @@ impl RunStore {
             }
             _ => {
                 let level = if is_traced { Level::Full } else { Level::Totals };
-                let plan = Arc::clone(&run.plan);
-                Stage::Simulate(Box::new(Simulation::at_level(plan, Seed(seed.into()), level)))
+                let simulation =
+                    Simulation::at_level(Arc::clone(&run.plan), Seed(seed.into()), level);
+                let is_explained = self.explained.as_ref().is_some_and(|(key, _)| *key == run.key);
+                self.recordings.count(Effort::STARTED);
+                Stage::Simulate(
+                    FirstRun::new(simulation, &run.plan, is_traced && is_explained).into(),
+                )
             }
         };
-        if !matches!(stage, Stage::Evaluate(_)) {
-            self.recordings.count(Effort::STARTED);
-        }
         Task { run: run.clone(), is_traced, events: 0, stage }
     }
 
@@ -467,11 +477,14 @@ impl RunStore {
     fn resume(&mut self, mut task: Task, detail: Detail, events: u32) -> Option<Task> {
         task.events += u64::from(events);
         task.stage = match task.stage {
-            Stage::Simulate(mut simulation) => match simulation.advance(events) {
-                Progress::Running => Stage::Simulate(simulation),
+            Stage::Simulate(mut first) => match first.advance(events) {
+                Progress::Running => Stage::Simulate(first),
                 Progress::Ended => {
                     let (PlannedRun { key, plan }, recording) =
-                        (&task.run, Arc::new(simulation.finish()));
+                        (&task.run, Arc::new(first.simulation.finish()));
+                    if let Some(trace) = first.trace {
+                        self.explained = Some((key.clone(), Some(trace.into())));
+                    }
                     self.recordings.count(Effort { simulations: 0, events: recording.events });
                     if detail == Detail::Harms && !task.is_traced && key.stopped_after.is_none() {
                         self.recordings.insert(plan, key.seed, &recording);
@@ -522,49 +535,6 @@ impl RunStore {
         } else if stored.summary.is_none() {
             let summary = stored.summary.insert(evaluate(&facts));
             stored.answers = Some(Arc::new(RunResults::of(summary, recording)));
-        }
-    }
-
-    fn trim(&mut self) {
-        let drop_recording = |run: &mut StoredRun| run.recorded = None;
-        self.evict(Self::MAX_RECORDINGS, |_, run| run.recorded.is_some().into(), drop_recording);
-        self.evict(
-            Self::MAX_RECORDING_BYTES,
-            |_, run| run.recorded.as_ref().map_or(0, |recorded| recorded.recording.memory()),
-            drop_recording,
-        );
-        self.evict(
-            Self::MAX_PROFILES,
-            |_, run| run.profile.is_some().into(),
-            |run| run.profile = None,
-        );
-        self.evict(
-            Self::MAX_RESULT_BYTES,
-            |key, run| (key.scenario.json.len() + run.result_bytes()) as u64,
-            |run| *run = StoredRun::default(),
-        );
-        self.runs.retain(|(_, run)| {
-            run.answers.is_some()
-                || run.outcome.is_some()
-                || run.measured.is_some()
-                || run.recorded.is_some()
-        });
-    }
-
-    /// Releases one part of the least recently used runs, until that part's total size is within `limit`.
-    fn evict(
-        &mut self,
-        limit: u64,
-        size: fn(&RunKey, &StoredRun) -> u64,
-        release: fn(&mut StoredRun),
-    ) {
-        let mut total: u64 = self.runs.iter().map(|(key, run)| size(key, run)).sum();
-        let older_count = self.runs.len().saturating_sub(1);
-        for (key, run) in &mut self.runs[..older_count] {
-            if total > limit && self.pinned.as_ref() != Some(key) {
-                total -= size(key, run);
-                release(run);
-            }
         }
     }
 }

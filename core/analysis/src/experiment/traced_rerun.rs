@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use netsplit_base::random::Seed;
+use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
-use netsplit_engine::simulation::lineage::Lineage;
-use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_engine::simulation::{Progress, RequestTrace, Simulation};
 
 use crate::views::{Explanation, LatencyBreakdown, RequestQuery, RequestSample, Viewer, Waterfall};
 use netsplit_scenario::runner::Run;
@@ -14,21 +14,20 @@ use netsplit_scenario::runner::Run;
 /// A rerun of a simulation that traces selected requests to explain their latency. It can be advanced incrementally.
 pub struct TracedRerun {
     request_groups: RequestSample,
-    simulation: Simulation,
-    lineage: Lineage,
+    tracer: Tracer,
 }
 
 impl TracedRerun {
     /// Selects requests from a finished run, and prepares its rerun. `seed` must be that run's seed.
     pub fn new(plan: &Arc<Plan>, recording: &Recording, seed: u32, wanted: RequestQuery) -> Self {
         let groups = RequestSample::of(plan, recording, wanted);
-        let simulation = traced_rerun(plan, recording, seed, &groups.requests());
-        Self { request_groups: groups, simulation, lineage: Lineage::default() }
+        let tracer = Tracer::rerun(plan, recording, seed).following(&groups.requests());
+        Self { request_groups: groups, tracer }
     }
 
     /// Simulates at most `events` events.
     pub fn advance(&mut self, events: u32) -> Progress {
-        self.lineage.advance(&mut self.simulation, events)
+        self.tracer.advance(events)
     }
 
     /// Returns the latency breakdown. Call it once [`Self::advance`] has reached the end of the run.
@@ -38,22 +37,55 @@ impl TracedRerun {
 
     /// Like [`Self::finish`], and also explains failed requests and event delays.
     pub fn explain(self, viewer: &Viewer) -> Explanation {
-        let rerun = self.simulation.finish();
-        viewer.explain_with(&self.request_groups, &rerun.steps, self.lineage, &rerun.annotations)
+        let trace =
+            self.tracer.finish().of_requests(&self.request_groups.requests(), Instant::NEVER);
+        viewer.explain_with(&self.request_groups, &trace.steps, trace.lineage, &trace.annotations)
     }
 }
 
-/// A simulation that repeats a run and traces these requests.
-pub(crate) fn traced_rerun(
-    plan: &Arc<Plan>,
-    recording: &Recording,
-    seed: u32,
-    requests: &[u32],
-) -> Simulation {
-    let seed = Seed(u64::from(seed));
-    Simulation::at_level(Arc::clone(plan), seed, Level::Totals)
-        .with_budget(recording.events)
-        .following(requests)
+/// The source of the steps of a finished run's requests.
+pub(crate) enum Tracer {
+    /// The run has followed all of them.
+    Known(Arc<RequestTrace>),
+    /// The run is repeated.
+    Rerun(Box<Simulation>, RequestTrace),
+}
+
+impl Tracer {
+    /// Prepares a rerun that follows no request yet.
+    pub(crate) fn rerun(plan: &Arc<Plan>, recording: &Recording, seed: u32) -> Self {
+        let simulation = Simulation::at_level(Arc::clone(plan), Seed(seed.into()), Level::Totals);
+        Self::Rerun(simulation.with_budget(recording.events).into(), RequestTrace::default())
+    }
+
+    /// Makes sure that it has the steps of these requests.
+    pub(crate) fn following(self, requests: &[u32]) -> Self {
+        match self {
+            Self::Rerun(run, trace) => Self::Rerun(run.following(requests).into(), trace),
+            known @ Self::Known(_) => known,
+        }
+    }
+
+    /// The fraction of the run that is traced.
+    pub(crate) fn progress(&self) -> f64 {
+        if let Self::Rerun(run, _) = self { run.progress() } else { 1.0 }
+    }
+
+    /// Simulates at most `events` events.
+    pub(crate) fn advance(&mut self, events: u32) -> Progress {
+        match self {
+            Self::Rerun(run, trace) => trace.advance(run, events),
+            Self::Known(_) => Progress::Ended,
+        }
+    }
+
+    /// The trace so far.
+    pub(crate) fn finish(self) -> Arc<RequestTrace> {
+        match self {
+            Self::Rerun(_, trace) => trace.into(),
+            Self::Known(trace) => trace,
+        }
+    }
 }
 
 /// Compares the latency breakdowns of slow and typical requests. It repeats the run, so `seed` must be the run's seed.

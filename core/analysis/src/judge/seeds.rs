@@ -5,7 +5,7 @@ use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Metric, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Slo;
-use netsplit_scenario::cause::{Family, Harm};
+use netsplit_scenario::cause::{Family, Harm, is_latency};
 use netsplit_scenario::evaluation;
 use netsplit_scenario::evaluation::harm_list::Victim;
 use netsplit_scenario::results::Declaration;
@@ -22,6 +22,11 @@ const OBVIOUS_FACTOR: f64 = 3.0;
 
 /// A change by less than this factor is small: reordered events often produce as much.
 const LARGE_FACTOR: f64 = 1.5;
+
+/// On the first seed alone, a latency or a ratio must change by these factors, and a ratio by this many requests. Both runs have the same arrivals.
+const FIRST_LATENCY_FACTOR: f64 = 1.1;
+const FIRST_RATIO_FACTOR: f64 = 1.25;
+const FIRST_MIN_REQUESTS: f64 = 25.0;
 
 /// With this many seeds, a major effect needs only the plain confidence interval.
 const MANY_SEEDS: usize = 20;
@@ -205,6 +210,21 @@ impl Effect<'_> {
         let opposite = self.differences().filter(|difference| *difference < 0.0).count();
         let unchanged = self.differences().filter(|difference| *difference == 0.0).count();
         2 * opposite + unchanged >= if is_large { 4 } else { 2 }
+    }
+
+    /// True if one pair of runs, with at least this many requests each, shows the effect so clearly that other seeds will hardly contradict it.
+    pub(crate) fn is_obvious(&self, requests: usize) -> bool {
+        let Delta { measure, values: [before, after], .. } = &self.delta;
+        let factor = measure.factor(self.delta.values);
+        match measure.unit {
+            _ if self.subject.is_verdict() => false,
+            _ if is_latency(split_metric_id(self.subject.id()).0) => factor >= FIRST_LATENCY_FACTOR,
+            Unit::Share => {
+                factor >= FIRST_RATIO_FACTOR
+                    && (after - before).abs() * requests as f64 >= FIRST_MIN_REQUESTS
+            }
+            _ => factor >= LARGE_FACTOR,
+        }
     }
 
     fn passes_confirmation(&self, is_final_round: bool) -> bool {

@@ -81,7 +81,7 @@ impl<'a> LoadTest<'a> {
             let _ = design.set("objectives", slos.collect());
         }
         let present = design.get("global.load").and_then(Value::as_f64).unwrap_or(1.0);
-        let simulator = Simulator::new(1, 0.0, &Serial).reusing(&survey.recordings);
+        let simulator = Simulator::new(1, 0.0, &Serial).reusing(&survey.recordings.apart());
         Self { survey, design, present, simulator, default_slos }
     }
 
@@ -118,7 +118,7 @@ impl<'a> LoadTest<'a> {
         let Some(mut check) = SeedCheck::new(&loaded.sample.plan, first, first.seed) else {
             return;
         };
-        while check.advance(u32::MAX) == Progress::Running {}
+        while check.advance(u32::MAX) == Progress::Running && !check.has_refuted_slo() {}
         self.survey.recordings.count(check.effort());
         let mut settled = Summary::clone(first);
         check.findings().amend(&mut settled);

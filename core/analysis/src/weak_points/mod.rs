@@ -6,6 +6,7 @@
 //! |---|---|
 //! | `incident`, `timing` | list the incidents of a design, each longer than the timers that it starts |
 //! | `survey` | runs one incident against the calm run |
+//! | `further_seeds` | repeats one that may harm data by chance |
 //! | `tasks` | passes such runs to an executor |
 //! | `usage` | finds the parts that each request type and topic uses |
 //! | `untested` | says why a run proves nothing |
@@ -25,6 +26,7 @@ mod cell;
 mod changes;
 mod comparison;
 mod explanation;
+mod further_seeds;
 mod incident;
 mod load;
 mod load_steps;

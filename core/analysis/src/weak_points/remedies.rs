@@ -64,21 +64,20 @@ impl Survey {
             let mut harms =
                 harms.filter(|it| it.values.is_none() && state_of_count(it) == cell.state);
             let damage = harms.find(|harm| !harm.is_unrelated).map(|harm| harm.damage);
-            let added =
-                |damage| list.count(damage).saturating_sub(self.calm.rerun.harms.count(damage));
+            let added = |damage| list.count(damage).saturating_sub(self.calm_harms().count(damage));
             let is_broken = |(name, holds, _): &(&str, CheckOutcome, &str)| {
                 *holds == CheckOutcome::No && cell.guarantees.iter().any(|it| it == name)
             };
             return damage.map_or(0, added) as f64
                 + check_results(run).filter(is_broken).count() as f64;
         }
-        let victims = self.calm.rerun.harms.flows.iter().filter(|(victim, _)| match cell.state {
+        let victims = self.calm_harms().flows.iter().filter(|(victim, _)| match cell.state {
             State::Spreads => self.usage.avoids(victim, &cell.incident.nodes),
             State::Fails => matches!(victim, Victim::Requests(_)),
             _ => true,
         });
         let excess = |(victim, calm): (&Victim, &Flow)| {
-            let usual = usual_latency(calm, self.calm.rerun.harms.end);
+            let usual = usual_latency(calm, self.calm_harms().end);
             let limit = if cell.state == State::Fails {
                 stall_limit(usual)
             } else {
@@ -91,7 +90,7 @@ impl Survey {
                     .filter(|it| it.has_failed || it.latency(list.end).as_secs() > limit);
                 harmed.count() as f64 / work.len().max(1) as f64
             };
-            (ratio(list) - ratio(&self.calm.rerun.harms)).max(0.0) * calm.work.len() as f64
+            (ratio(list) - ratio(self.calm_harms())).max(0.0) * calm.work.len() as f64
         };
         victims.map(excess).sum()
     }

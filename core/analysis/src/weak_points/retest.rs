@@ -27,7 +27,7 @@ pub(super) fn is_unaffected(cell: &Cell, [old, new]: [&Survey; 2]) -> bool {
         && cell.activity.is_unaffected(&old.plan, &new.plan)
 }
 
-/// What is worse in each cell than in an equally long run of its incident on the unchanged design.
+/// The regressions of each cell, against an equally long run of its incident on the unchanged design.
 async fn regressions(
     cells: Vec<(Cell, &Incident)>,
     [old, new]: [&Survey; 2],

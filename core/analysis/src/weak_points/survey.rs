@@ -6,10 +6,10 @@ use std::sync::{Arc, OnceLock};
 use netsplit_base::caveat::{Caveat, CaveatCode};
 use netsplit_base::params::{Field, Issue, Issues};
 use netsplit_base::sort;
-use netsplit_base::summary::{CheckOutcome, FaultSpan, Summary};
+use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::time::Span;
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_engine::plan::{Plan, Slo};
+use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
 use netsplit_scenario::evaluation::fault_free::skip_fault_free_run;
 use netsplit_scenario::evaluation::harm_list::{HarmList, Victim};
@@ -17,14 +17,14 @@ use netsplit_scenario::evaluation::recordings::{Effort, Recordings};
 use netsplit_scenario::results::{Damage, Declaration};
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
-use netsplit_scenario::{evaluation, sentence::Names};
+use netsplit_scenario::sentence::Names;
 use serde::{Deserialize, Serialize};
 
 use super::cell::{
     BrokenCheck, Cell, CellHarm, Evidence, State, state_of_count, state_of_suffering,
 };
 use super::incident::{
-    CellKey, FailureMode, Incident, Incidents, has_incidents, with_duration, without_incidents,
+    CellKey, Incident, Incidents, has_incidents, with_duration, without_incidents,
 };
 use super::suffering::{Suffering, share_of_requests};
 use super::timing::Timing;
@@ -35,15 +35,14 @@ use crate::diagnosis::review::{Impact, MeasuredHarm, Rerun};
 use crate::distinct::distinct;
 use crate::experiment::activity::Activity;
 use crate::experiment::diagnosis::diagnosed_run;
-use crate::experiment::other_seeds::further_seeds;
 use crate::guidance::simulator::{Sample, without_lesson};
 
 /// A harm that ends within this many seconds of the end of the run may not be over.
 const END_MARGIN: f64 = 1.0;
 
 /// A run without an incident.
-pub(super) struct Baseline {
-    pub(super) rerun: Rerun,
+struct Baseline {
+    rerun: Rerun,
     activity: Activity,
 }
 
@@ -73,7 +72,7 @@ pub struct Survey {
     incidents: Incidents,
     pub(super) usage: Usage,
     pub(super) calm_run: CalmRun,
-    pub(super) calm: Baseline,
+    calm: Baseline,
     /// The same run, as the search for a fix compares it.
     pub(super) calm_sample: Sample,
     /// The calm run for each other duration that an incident may need. Each is simulated on first use.
@@ -151,6 +150,10 @@ impl Survey {
         &self.calm.rerun.summary
     }
 
+    pub(super) fn calm_harms(&self) -> &HarmList {
+        &self.calm.rerun.harms
+    }
+
     /// The simulations so far.
     pub fn effort(&self) -> Effort {
         self.recordings.effort()
@@ -199,6 +202,11 @@ impl Survey {
 
     /// Runs one incident, for longer if its harm lasts. An incident that may lose data by chance also gets further seeds.
     pub fn cell(&self, incident: &Incident) -> Cell {
+        self.settle(self.unsettled_cell(incident))
+    }
+
+    /// Like [`Self::cell`], without the further seeds.
+    pub fn unsettled_cell(&self, incident: &Incident) -> Cell {
         if let Some(reason) = Untested::before_run(incident, &self.design, self.calm()) {
             return Cell::not_tested(incident, self.seed, reason);
         }
@@ -207,15 +215,7 @@ impl Survey {
             let timing = incident.timing.extended();
             self.cell_on_seed(&Incident { timing, ..incident.clone() }, self.seed)
         });
-        self.settle(longer.filter(|longer| longer.untested.is_none()).unwrap_or(cell))
-    }
-
-    /// Replaces a cell with its run on a further seed, if data is harmed only there.
-    pub(super) fn settle(&self, mut cell: Cell) -> Cell {
-        let Some(seed) = self.unlucky_seed(&mut cell) else { return cell };
-        let other = self.cell_on_seed(&cell.incident, seed);
-        cell.activity.add(&other.activity);
-        if other.state > cell.state { Cell { activity: cell.activity, ..other } } else { cell }
+        longer.filter(|longer| longer.untested.is_none()).unwrap_or(cell)
     }
 
     /// Runs an incident exactly as it is.
@@ -311,44 +311,6 @@ impl Survey {
         }
     }
 
-    /// A further seed on which an incident loses data or breaks a guarantee, although the first seed does not. It adds to the cell's activity.
-    fn unlucky_seed(&self, cell: &mut Cell) -> Option<u32> {
-        let incident = &cell.incident;
-        let guarantees = self.plan.goals.iter().map(|(_, goal)| goal);
-        let guarantees: Vec<_> = guarantees
-            .filter(|goal| Declaration::of(goal.id()).is_some_and(Declaration::checks_correctness))
-            .map(Slo::id)
-            .collect();
-        let is_at_risk = |node: &u16| {
-            let traits = &self.plan.shape.traits[usize::from(*node)];
-            (traits.keeps_writes || traits.calls_later || traits.has_protocol)
-                && (!guarantees.is_empty() || self.plan.shape.replicas(*node) > 1)
-        };
-        let is_open = cell.state != State::LosesData
-            && cell.untested.is_none()
-            && incident.key.failure != FailureMode::Slow
-            && lost_data(&self.calm.rerun.harms) == 0;
-        if !is_open || !incident.nodes.iter().any(is_at_risk) {
-            return None;
-        }
-        let is_kept = |id: &str| {
-            let mut slos = self.plan.goals.iter().zip(&self.calm().objectives);
-            guarantees.contains(&id)
-                && slos.any(|((name, goal), calm)| {
-                    goal.id() == id && calm.holds != CheckOutcome::No && !cell.broken.contains(name)
-                })
-        };
-        let plan = Arc::new(runner::plan(&incident.scenario(&self.design)).ok()?);
-        let seeds = (1..=further_seeds(self.calm().events)).map(|it| self.seed.wrapping_add(it));
-        seeds.into_iter().find(|seed| {
-            let recording = self.recordings.record(&plan, *seed);
-            cell.activity.add(&Activity::of(&plan, &recording));
-            let facts = EvaluationContext::new(&plan, &recording);
-            lost_data(&HarmList::of(&facts)) > 0
-                || evaluation::check(&facts, &is_kept).iter().any(|it| it.holds == CheckOutcome::No)
-        })
-    }
-
     pub(super) fn simulate(&self, plan: &Arc<Plan>, seed: u32) -> (Run, HarmList) {
         let recording = self.recordings.record(plan, seed);
         let facts = EvaluationContext::new(plan, &recording);
@@ -374,11 +336,6 @@ fn summarise(recordings: &Recordings, facts: &EvaluationContext<'_>) -> Summary 
     skip_fault_free_run(facts);
     recordings.offer_to(facts);
     runner::evaluate_trial(facts)
-}
-
-fn lost_data(harms: &HarmList) -> u64 {
-    let flows = harms.flows.iter().filter(|(victim, _)| !matches!(victim, Victim::AsyncCalls(..)));
-    flows.map(|(_, flow)| flow.count(Damage::Lost)).sum()
 }
 
 /// True if a failure or a delay is not over when the run ends.

@@ -291,22 +291,15 @@ impl Wording<'_> {
     }
 
     fn is_everyone(&self, group: &Group<'_>) -> bool {
-        let types = self
-            .survey
-            .calm
-            .rerun
-            .harms
-            .flows
-            .keys()
-            .filter(|it| matches!(it, Victim::Requests(_)));
+        let types =
+            self.survey.calm_harms().flows.keys().filter(|it| matches!(it, Victim::Requests(_)));
         matches!(group[0].harm.victim, Victim::Requests(_)) && group.len() >= types.count()
     }
 
     /// The fraction of all requests that a group sends.
     fn share_of_traffic(&self, group: &Group<'_>) -> f64 {
         let count = |select: &dyn Fn(&Victim) -> bool| {
-            let flows =
-                self.survey.calm.rerun.harms.flows.iter().filter(|(victim, _)| select(victim));
+            let flows = self.survey.calm_harms().flows.iter().filter(|(victim, _)| select(victim));
             flows.map(|(_, flow)| flow.work.len() as f64).sum::<f64>()
         };
         count(&|victim| group.iter().any(|it| it.harm.victim == *victim))

@@ -1,9 +1,10 @@
-//! An ordered map and set that generate little code, and hash tables for hot paths.
+//! An ordered map and set that generate little code, and hash tables and a vector by id for hot paths.
 //!
 //! The standard B-tree compiles to about 8 KB for each key and value type, and the simulator has hundreds of them. These types keep the
 //! B-tree's interface, iteration order, hash and serialised form, but store sorted vectors.
 
 mod entry;
+mod id_map;
 mod iter;
 mod map;
 mod set;
@@ -12,6 +13,7 @@ mod tests;
 mod traits;
 
 pub use entry::{Entry, OccupiedEntry, VacantEntry};
+pub use id_map::IdMap;
 pub use map::SortedMap;
 pub use set::SortedSet;
 

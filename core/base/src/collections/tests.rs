@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::Bound;
 
-use super::{SortedMap, SortedSet};
+use super::{IdMap, SortedMap, SortedSet};
 use crate::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
 /// A large value type, so that a chunk holds few entries.
@@ -119,5 +119,22 @@ fn set_operations_agree_with_a_b_tree() {
             serde_json::to_value(&right).unwrap(),
             serde_json::to_value(&right_oracle).unwrap()
         );
+    }
+}
+
+#[test]
+fn an_id_map_matches_the_b_tree() {
+    let mut random = random_numbers(7);
+    let (mut map, mut oracle, mut last_id) = (IdMap::default(), BTreeMap::new(), 100);
+    for _ in 0..5000 {
+        if random(5) == 0 {
+            last_id += 1 + random(3);
+            map.push(last_id, last_id);
+            oracle.insert(last_id, last_id);
+        }
+        let id = last_id + 2 - random(12);
+        assert_eq!(map.get(id), oracle.get(&id));
+        assert_eq!(map.remove(id), oracle.remove(&id));
+        assert_eq!(map.len(), oracle.len());
     }
 }

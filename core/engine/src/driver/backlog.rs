@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use netsplit_base::collections::{SortedMap, SortedSet};
+use netsplit_base::collections::{IdMap, SortedSet};
 
 use super::Runtime;
 use crate::vocabulary::RequestKind;
@@ -55,6 +55,7 @@ pub enum Incoming<M> {
 }
 
 /// The purpose of a running job.
+#[derive(Clone)]
 enum RunningJob<M> {
     Request(u32, M),
     Write(u32, M),
@@ -71,8 +72,9 @@ pub(super) enum JobResult<M> {
 }
 
 /// The running and waiting jobs of a replica. `M` is the type of its messages.
+#[derive(Clone)]
 pub(super) struct Backlog<M> {
-    running: SortedMap<u32, RunningJob<M>>,
+    running: IdMap<RunningJob<M>>,
     /// Replicated writes that wait for a job, each with its sender.
     queued_writes: VecDeque<(u32, M)>,
     /// The number of log entries whose work has started.
@@ -86,7 +88,7 @@ pub(super) struct Backlog<M> {
 impl<M> Default for Backlog<M> {
     fn default() -> Self {
         Self {
-            running: SortedMap::new(),
+            running: IdMap::default(),
             queued_writes: VecDeque::new(),
             started_entries: 0,
             unfinished_entries: SortedSet::new(),
@@ -149,7 +151,7 @@ impl<M> Backlog<M> {
         completed: bool,
         run: &mut dyn Runtime,
     ) -> Option<JobResult<M>> {
-        match self.running.remove(&job_id)? {
+        match self.running.remove(job_id)? {
             RunningJob::Request(from, message) => {
                 completed.then_some(JobResult::Message(from, message))
             }
@@ -194,7 +196,7 @@ impl<M> Backlog<M> {
     fn start_job(&mut self, job: Job, purpose: RunningJob<M>, run: &mut dyn Runtime) {
         self.submitted_jobs += 1;
         if run.start_job(self.submitted_jobs, job) {
-            self.running.insert(self.submitted_jobs, purpose);
+            self.running.push(self.submitted_jobs, purpose);
         }
     }
 }

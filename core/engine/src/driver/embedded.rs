@@ -39,6 +39,7 @@ pub struct StoreReply {
 ///
 /// The store uses the process's network, disk and timers as usual. Its replies go to the outer driver instead of to callers, so the outer
 /// driver needs no knowledge of the replication protocol.
+#[derive(Clone)]
 pub struct EmbeddedStore {
     driver: Box<dyn Driver>,
     replies: VecDeque<StoreReply>,

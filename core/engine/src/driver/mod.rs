@@ -122,13 +122,18 @@ pub struct Callee {
     pub requests: Option<u32>,
 }
 
+crate::cloning::cloneable!(pub Driver: CloneDriver);
+
 /// The stateful part of a process, such as a store or an orchestrator.
 ///
 /// The simulation passes it requests, messages, timers and crashes, and it acts through a [`Runtime`]. See the [module
 /// documentation](self).
-pub trait Driver {
+pub trait Driver: CloneDriver {
     /// Restores the driver from its disk when the process starts or restarts. `incarnation` is the number of crashes so far.
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime);
+
+    /// Called on the copy of a driver in a cloned simulation. It must take its [`PayloadStore::shared`] storage again, from that clone.
+    fn reattach(&mut self, _node: u16, _: &mut PayloadStore) {}
 
     /// Called when the process serves requests again after a restart: right after [`Driver::recover`], or once its startup probe has passed.
     fn ready(&mut self, _: &mut dyn Runtime) {}

@@ -34,6 +34,7 @@ pub fn with_random_key<T>(
 }
 
 /// The source of one operation's keys.
+#[derive(Clone)]
 pub(crate) struct OperationKeys {
     root: RandomKey,
     /// How often each use has occurred.
@@ -68,7 +69,7 @@ pub struct RoundTrip {
 }
 
 /// The keys of the round trips in which one replica takes part.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct RoundTripKeys {
     /// The key of the client's request that is being handled, until its first message shows the operation's number.
     pub(super) new_operation: Option<RandomKey>,

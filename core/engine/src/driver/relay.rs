@@ -27,7 +27,7 @@ pub struct Outgoing {
 ///
 /// The relay polls at a fixed interval, with a random offset. After a failure it sends only one event per poll, until the broker acknowledges an
 /// event.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Relay {
     /// The non-empty lanes (ordered event queues).
     lanes: SortedMap<u32, PublishLane>,
@@ -66,7 +66,7 @@ impl Seat {
     }
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct PendingEvent {
     event: Outgoing,
     attempts: u16,
@@ -76,7 +76,7 @@ struct PendingEvent {
 }
 
 /// A queue of events that are published in order. Events that are queued at the same time form a batch, which takes one round trip.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct PublishLane {
     outbox: Outbox,
     /// The id of the event that is being published.

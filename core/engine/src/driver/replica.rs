@@ -25,15 +25,15 @@ pub type Effect<P> = Output<
 >;
 
 /// Adapts a replication or consensus state machine, so that [`Replica`] can run it.
-pub trait Protocol: Sized {
+pub trait Protocol: Clone + Send + Sync + 'static {
     /// Messages between replicas.
-    type Message: Clone + 'static;
+    type Message: Clone + Send + Sync + 'static;
     /// Records on the disk.
-    type Record;
+    type Record: Clone + Send + Sync;
     /// The state machine's timers.
-    type Timer;
+    type Timer: Clone + Send + Sync;
     /// Replies to requests.
-    type Reply;
+    type Reply: Clone + Send + Sync;
     /// The state machine's inputs.
     type Input;
 
@@ -173,6 +173,7 @@ pub trait Protocol: Sized {
 /// The [`Driver`] of one replica of a [`Protocol`].
 ///
 /// It sends messages, runs timers, and holds back the outputs that follow a `Persist` until the disk has synced.
+#[derive(Clone)]
 pub struct Replica<P: Protocol> {
     /// The protocol's state machine.
     pub protocol: P,

@@ -36,7 +36,8 @@ pub const MESSAGES: &[MessageKind] = &[
 ];
 
 /// A replica's log of commands `C`, and the effects `W` that wait until an entry is committed.
-pub struct ReplicatedLog<C: Clone + 'static, W> {
+#[derive(Clone)]
+pub struct ReplicatedLog<C: Clone + Send + Sync + 'static, W> {
     /// The Raft replica that holds the log.
     pub replica: Replica<Member<C>>,
     /// The pending effects, each with the log index that must be committed before the effect is released.
@@ -62,7 +63,7 @@ pub enum LeadershipChange<C> {
     Deposed,
 }
 
-impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
+impl<C: Clone + Send + Sync + 'static, W> ReplicatedLog<C, W> {
     /// The empty log of replica `number`.
     pub fn new(number: u32, replicas: u32) -> Self {
         Self {
@@ -182,6 +183,7 @@ impl<C> StateMachine<C> for NoopStateMachine {
 }
 
 /// One replica of a [`ReplicatedLog`]: its Raft state machine and timers.
+#[derive(Clone)]
 pub struct Member<C> {
     raft: Raft<C, NoopStateMachine, TaskId>,
     timers: Timers<3>,
@@ -189,7 +191,7 @@ pub struct Member<C> {
     observed_role: Option<(ReplicaRole, u32)>,
 }
 
-impl<C: Clone + 'static> Member<C> {
+impl<C: Clone + Send + Sync + 'static> Member<C> {
     fn new(replica_index: u32, replicas: u32) -> Self {
         Self {
             raft: initial_raft(replica_index, replicas),
@@ -206,7 +208,7 @@ impl<C: Clone + 'static> Member<C> {
 /// The range from which each replica draws its election timeout.
 pub const ELECTION_TIMEOUT: std::ops::Range<Span> = Span::from_millis(300)..Span::from_millis(600);
 
-fn initial_raft<C: Clone + 'static>(
+fn initial_raft<C: Clone + Send + Sync + 'static>(
     replica_index: u32,
     replicas: u32,
 ) -> Raft<C, NoopStateMachine, TaskId> {
@@ -221,7 +223,7 @@ fn initial_raft<C: Clone + 'static>(
     Raft::recover(replica_index, members, parameters, durable, &mut Vec::new())
 }
 
-impl<C: Clone + 'static> Protocol for Member<C> {
+impl<C: Clone + Send + Sync + 'static> Protocol for Member<C> {
     type Message = RaftMessage<C, NoopStateMachine>;
     type Record = Record<C, NoopStateMachine>;
     type Timer = Timer;

@@ -3,7 +3,7 @@
 use super::TimerKey;
 
 /// Generation counters for `N` timers, with which a driver recognises stale expiries.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Timers<const N: usize>([u32; N]);
 
 impl<const N: usize> Default for Timers<N> {

@@ -41,6 +41,7 @@ enum Phase {
 }
 
 /// An ACK on its way to the sender.
+#[derive(Clone)]
 struct Ack {
     arrives: Instant,
     /// The number of the transmission that it acknowledges. Earlier transmissions that are still in flight were lost.
@@ -49,6 +50,7 @@ struct Ack {
 }
 
 /// The congestion control state of one stream. Sizes are in segments.
+#[derive(Clone)]
 pub(super) struct CongestionWindow {
     phase: Phase,
     size: u64,

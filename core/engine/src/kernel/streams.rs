@@ -72,6 +72,7 @@ enum SegmentStatus {
     Arrives(Instant),
 }
 
+#[derive(Clone)]
 struct Segment<M> {
     messages: Vec<M>,
     status: SegmentStatus,
@@ -82,6 +83,7 @@ struct Segment<M> {
 }
 
 /// The undelivered messages of a stream: the oldest lost or unsent message and all messages behind it.
+#[derive(Clone)]
 struct Backlog<M> {
     segments: SortedMap<u64, Segment<M>>,
     /// The sequence numbers of the segments lost since the last successful transmission.
@@ -110,6 +112,7 @@ impl<M> Backlog<M> {
 }
 
 /// The state of every ordered stream. `M` is a message.
+#[derive(Clone)]
 pub(crate) struct Streams<M> {
     /// The time of the latest delivery on each link that has only one connection.
     last_on_link: Vec<Instant>,

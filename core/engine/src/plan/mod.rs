@@ -44,7 +44,9 @@ pub use program::{
     Alternative, Failures, Fork, Handlers, Op, Program, Put, STATUSES, is_permanent,
 };
 pub use program::{Usage, is_in_degrading_try};
-pub use route::{DiscoverySettings, HostRules, Outcomes, RetryHost, RouteSettings, Selection};
+pub use route::{
+    DiscoverySettings, FirstAttempt, HostRules, Outcomes, RetryHost, RouteSettings, Selection,
+};
 pub use run_limits::RunLimits;
 pub use settings::{
     Load, MixSettings, NodeSettings, Settings, StartupSettings, TypeSettings, WorkloadSettings,

@@ -92,6 +92,20 @@ pub struct RouteSettings {
     pub response_size: u64,
     /// The extra delays by message kind.
     pub message_times: MessageTimes,
+    /// What the fields above mean for a first attempt. [`Self::resolved`] sets it.
+    pub first_attempt: FirstAttempt,
+}
+
+/// The policies that decide on the first attempt of a call.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum FirstAttempt {
+    /// It must wait for a leader, or pass admission control.
+    #[default]
+    Admitted,
+    /// A policy restricts the instances that it may go to.
+    Restricted,
+    /// Only the load balancer decides.
+    Direct,
 }
 
 /// A load-balancing algorithm that needs weights or the request's key, which a [`Policy`] does not receive.
@@ -184,6 +198,19 @@ impl FromIterator<Outcome> for Outcomes {
 }
 
 impl RouteSettings {
+    /// Derives [`Self::first_attempt`], so that no call has to check each policy.
+    #[must_use]
+    pub fn resolved(mut self) -> Self {
+        self.first_attempt = if self.has_gates() || self.failover_wait.is_some() {
+            FirstAttempt::Admitted
+        } else if self.has_unrestricted_balancing() {
+            FirstAttempt::Direct
+        } else {
+            FirstAttempt::Restricted
+        };
+        self
+    }
+
     /// Picks a callee instance with the route's load-balancing algorithm, and increments that instance's request count.
     #[inline]
     pub(crate) fn pick_instance(

@@ -30,6 +30,7 @@ impl Plan {
     }
 }
 
+#[derive(Clone)]
 struct BreakerGate {
     breaker: CircuitBreaker,
     /// The admitted attempts that are still in flight.

@@ -15,6 +15,7 @@ use crate::protocols::log_observer::{LogEntry, LogObserver};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName, Verb};
 
 /// One process of a leader-follower store: either a replica or the failover monitor.
+#[derive(Clone)]
 pub(super) struct LeaderFollowerProcess {
     machine: LeaderFollower<TaskId>,
     process_index: u32,

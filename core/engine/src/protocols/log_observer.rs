@@ -31,7 +31,7 @@ impl LogEntry {
 }
 
 /// The last observed state of a replica, so that only changes are recorded.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct LogObserver {
     /// The replica's role and term; `None` while it is down.
     role_and_term: Option<(ReplicaRole, u32)>,

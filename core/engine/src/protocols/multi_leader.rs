@@ -12,6 +12,7 @@ use crate::packet::Request;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 
 /// One replica of a multi-leader store, with its timer state.
+#[derive(Clone)]
 pub(super) struct MultiLeaderReplica {
     machine: MultiLeader<TaskId>,
     replica_index: u32,

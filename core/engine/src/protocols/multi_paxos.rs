@@ -19,6 +19,7 @@ use crate::protocols::log_observer::{LogEntry, LogObserver, common_prefix_len};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName};
 
 /// One replica of a Multi-Paxos group, with its timers.
+#[derive(Clone)]
 pub(super) struct MultiPaxosReplica {
     replica: MultiPaxos<Command, KeyValue, TaskId>,
     parameters: Parameters,

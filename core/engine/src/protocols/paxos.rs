@@ -16,6 +16,7 @@ use crate::vocabulary::{
 };
 
 /// A Paxos process: an acceptor that also proposes, or a non-voting proposer. Non-voting proposers are numbered after the acceptors.
+#[derive(Clone)]
 pub(super) struct PaxosProcess {
     paxos: Paxos<Command, KeyValue, TaskId>,
     process_index: u32,

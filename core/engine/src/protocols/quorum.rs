@@ -23,6 +23,7 @@ use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 const TIMER_KINDS: u32 = 4;
 
 /// One process of a quorum store: a replica, a spare or a dedicated coordinator. Replicas have the lowest indices.
+#[derive(Clone)]
 pub(super) struct QuorumReplica {
     quorum: Quorum<TaskId>,
     process_index: u32,

@@ -36,6 +36,6 @@ impl Recorder {
     }
 
     pub(crate) fn has_detailed_traces(&self) -> bool {
-        !self.detailed_requests.is_empty()
+        self.follows_all || !self.detailed_requests.is_empty()
     }
 }

@@ -1,9 +1,9 @@
-//! Detailed traces of selected (*followed*) requests, for latency breakdowns. A normal run records no such traces. To get them, the run is repeated
-//! with the same seed and with the requests of interest selected.
+//! Detailed traces of selected (*followed*) requests, for latency breakdowns. A normal run records no such traces. To get them, a small run follows
+//! all its requests, and any other is repeated with the same seed and with the requests of interest selected.
 
 use netsplit_base::time::Instant;
 
-use super::Recorder;
+use super::{Annotation, Recorder};
 use crate::driver::TaskId;
 use crate::packet::CallId;
 use crate::vocabulary::Outcome;
@@ -94,7 +94,33 @@ pub enum StepEvent {
     },
 }
 
+/// The numbers of records in a recording.
+pub(crate) struct RecordCounts {
+    pub(crate) steps: usize,
+    pub(crate) observations: usize,
+}
+
 impl Recorder {
+    pub(crate) fn follow_all(&mut self, is_on: bool) {
+        self.follows_all = is_on;
+    }
+
+    /// True if the steps of a request are recorded.
+    #[inline]
+    pub(crate) fn follows(&self, request: u32) -> bool {
+        self.follows_all || self.traces_in_detail(request)
+    }
+
+    /// Moves the steps and annotations so far to the ends of these lists.
+    pub(crate) fn move_steps(
+        &mut self,
+        steps: &mut Vec<Step>,
+        annotations: &mut Vec<(Instant, Annotation)>,
+    ) {
+        steps.append(&mut self.recording.steps);
+        annotations.append(&mut self.recording.annotations);
+    }
+
     /// Selects client requests, by id, for detailed tracing: each of their [`Step`]s is recorded.
     pub(crate) fn follow(&mut self, requests: &[u32]) {
         for request in requests {
@@ -107,14 +133,14 @@ impl Recorder {
     /// Records an event of a request, if [`Self::follow`] has selected that request.
     #[inline]
     pub(crate) fn step(&mut self, at: Instant, request: u32, what: StepEvent) {
-        if self.traces_in_detail(request) {
+        if self.follows(request) {
             self.record_step(Step { at, request, what });
         }
     }
 
-    /// The number of steps and observations so far.
-    pub(crate) fn record_count(&self) -> usize {
-        self.recording.steps.len() + self.recording.observations.len()
+    pub(crate) fn record_counts(&self) -> RecordCounts {
+        let recording = &self.recording;
+        RecordCounts { steps: recording.steps.len(), observations: recording.observations.len() }
     }
 
     #[cold]

@@ -1,6 +1,6 @@
 //! Invokes drivers and implements their runtime.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use netsplit_base::random::{Draw, DrawKey, Purpose, RandomKey, Sampler};
 use netsplit_base::time::{Instant, Span};
@@ -231,7 +231,7 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn reply_with_instances(&mut self, task: TaskId, instances: InstanceSet) {
-        let handle = self.simulation.policies.endpoint_lists.intern(Rc::new(instances));
+        let handle = self.simulation.policies.endpoint_lists.intern(Arc::new(instances));
         self.simulation.on_driver_reply(task, Outcome::Success, handle);
     }
 

@@ -76,7 +76,7 @@ impl Simulation {
             plan,
         };
         // Simultaneous events run in scheduling order, so reordering these calls changes digests.
-        simulation.schedule_changes();
+        simulation.schedule_changes(Instant::ZERO);
         replicas::mark_absent_down(&mut simulation);
         controllers::start_autoscalers(&mut simulation);
         simulation.start_drivers();
@@ -99,9 +99,7 @@ impl Simulation {
     #[doc(alias = "reseed")]
     #[must_use]
     pub fn with_luck_from(mut self, moment: Instant, seed: Seed) -> Self {
-        while self.queue.next_at().is_some_and(|next| next < moment)
-            && self.advance(1) == Progress::Running
-        {}
+        self.run_before(moment);
         self.rng = Rng::new(seed);
         self.seed = None;
         self.clients.reseed(self.rng);
@@ -115,11 +113,27 @@ impl Simulation {
         self
     }
 
+    /// Starts or stops recording the steps of every request. It leaves out their payloads.
+    pub fn follow_all(&mut self, is_on: bool) {
+        self.recorder.follow_all(is_on);
+    }
+
     /// Simulates up to `events` more events, and reports whether the run has ended.
     pub fn advance(&mut self, events: u32) -> Progress {
+        self.advance_through(self.end, events)
+    }
+
+    /// Simulates all events before an instant.
+    pub(super) fn run_before(&mut self, moment: Instant) {
+        let Some(last) = moment.0.checked_sub(1) else { return };
+        while self.advance_through(Instant(last).min(self.end), u32::MAX) == Progress::Running {}
+    }
+
+    #[inline(never)]
+    fn advance_through(&mut self, last: Instant, events: u32) -> Progress {
         for _ in 0..events {
             let is_over_budget = self.exceeded_budget().is_some();
-            if is_over_budget || self.queue.next_at().is_none_or(|next| next > self.end) {
+            if is_over_budget || self.queue.next_at().is_none_or(|next| next > last) {
                 return Progress::Ended;
             }
             if let Some((at, event)) = self.queue.pop() {
@@ -198,7 +212,7 @@ impl Simulation {
                 overtaken_steps: self.saga_steps.overtaken(),
                 failed_compensations: self.saga_steps.failed_compensations(),
                 handler_runs: self.saga_steps.handler_runs(),
-                writes: self.saga_steps.into_writes(),
+                writes: self.saga_steps.writes(),
             },
             ..self.recorder.close(end, self.event_count, in_flight, self.truncated_by)
         }

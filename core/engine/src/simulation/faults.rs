@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use netsplit_base::time::Instant;
+
 use super::event::Event;
 use super::run::Simulation;
 use super::state::faults::Targets;
@@ -15,9 +17,9 @@ use crate::recording::TraceEvent;
 use crate::vocabulary::Observed;
 
 impl Simulation {
-    /// Schedules the plan's faults and settings changes.
-    pub(super) fn schedule_changes(&mut self) {
-        for (at, change) in &self.plan.changes {
+    /// Schedules the plan's faults and settings changes from an instant on.
+    pub(super) fn schedule_changes(&mut self, from: Instant) {
+        for (at, change) in self.plan.changes.iter().filter(|(at, _)| *at >= from) {
             self.queue.schedule(*at, Class::Fault, Event::Change(*change));
         }
     }

@@ -2,12 +2,14 @@
 //!
 //! The event queue is observed from outside the event loop, so a normal run has no overhead.
 
+use std::sync::Arc;
+
 use netsplit_base::time::Instant;
 
 use super::event::{TimerList, TimerOwner};
 use super::{Event, Progress, Simulation};
 
-/// The maximum number of events to record, which bounds memory use at 80 MB.
+/// The maximum number of events to record, which bounds memory use at 96 MB.
 const MAX_EVENTS: usize = 2_000_000;
 
 /// The activity that an event completes.
@@ -40,7 +42,7 @@ pub struct Activity {
     pub to: Instant,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct HandledEvent {
     at: Instant,
     /// The event's position in the order of scheduling.
@@ -50,50 +52,77 @@ struct HandledEvent {
     trigger: Trigger,
     /// The process that handled the event; `u32::MAX` if none.
     process: u32,
-    /// True if the event recorded a step or an observation.
-    has_record: bool,
+    /// The index of the first step that the event recorded, and their number up to 65,535.
+    first_step: u32,
+    step_count: u16,
+    has_observation: bool,
 }
 
 /// The events of a run in the order of handling.
 #[derive(Debug, Default)]
-pub struct Lineage(Vec<HandledEvent>);
+pub struct Lineage {
+    events: Arc<Vec<HandledEvent>>,
+    step_count: u32,
+    /// The ascending indices of the steps that count, unless all do.
+    relevant_steps: Option<Vec<u32>>,
+}
 
 impl Lineage {
     /// Like [`Simulation::advance`], but records each event's cause. Use it for the whole run, starting with the first event.
-    pub fn advance(&mut self, run: &mut Simulation, events: u32) -> Progress {
+    pub(super) fn advance(&mut self, run: &mut Simulation, events: u32) -> Progress {
         // Without drivers, the recorded steps already explain every wait.
         if run.settings.nodes.iter().all(|node| node.machine.is_none()) {
             return run.advance(events);
         }
+        let handled = Arc::make_mut(&mut self.events);
         for handled_count in 0..events {
-            let next_event = run.queue.peek().filter(|_| self.0.len() < MAX_EVENTS);
+            let next_event = run.queue.peek().filter(|_| handled.len() < MAX_EVENTS);
             let Some((sequence, event)) = next_event else {
                 return run.advance(events - handled_count);
             };
             let first_child = run.queue.scheduled_count();
-            let records_before = run.recorder.record_count();
+            let before = run.recorder.record_counts();
             let process = run.process_of(&event).unwrap_or(u32::MAX);
             if run.advance(1) == Progress::Ended {
                 return Progress::Ended;
             }
-            self.0.push(HandledEvent {
+            let after = run.recorder.record_counts();
+            let step_count = (after.steps - before.steps) as u32;
+            handled.push(HandledEvent {
                 at: run.now,
                 sequence,
                 first_child,
                 trigger: trigger_of(&event),
                 process,
-                has_record: run.recorder.record_count() > records_before,
+                first_step: self.step_count,
+                step_count: step_count.try_into().unwrap_or(u16::MAX),
+                has_observation: after.observations > before.observations,
             });
+            self.step_count += step_count;
         }
         Progress::Running
+    }
+
+    /// The lineage of a run that had recorded only the steps with these ascending indices.
+    pub(super) fn with_steps(&self, indices: Vec<u32>) -> Self {
+        Self { events: Arc::clone(&self.events), relevant_steps: Some(indices), ..*self }
+    }
+
+    fn has_record(&self, event: &HandledEvent) -> bool {
+        let steps = event.first_step..event.first_step + u32::from(event.step_count);
+        event.has_observation
+            || self.relevant_steps.as_ref().map_or(!steps.is_empty(), |indices| {
+                let next = indices.get(indices.partition_point(|index| *index < steps.start));
+                next.is_some_and(|index| steps.contains(index))
+            })
     }
 
     /// The unbroken chain of activities that led `process` to act at time `at`, latest first. Empty if no such event was recorded.
     pub fn chain(&self, process: u32, at: Instant) -> ActivityChain<'_> {
         let mut events = self.events_between(at, at).iter();
         ActivityChain {
-            events: &self.0,
-            next_event: events.find(|event| event.process == process && event.has_record),
+            events: &self.events,
+            next_event: events.find(|event| event.process == process && self.has_record(event)),
         }
     }
 
@@ -106,11 +135,11 @@ impl Lineage {
         let events = self.events_between(activity.from, activity.to).iter().rev();
         events
             .filter(move |event| event.process == process)
-            .map(|event| ActivityChain { events: &self.0, next_event: Some(event) })
+            .map(|event| ActivityChain { events: &self.events, next_event: Some(event) })
     }
 
     fn events_between(&self, from: Instant, to: Instant) -> &[HandledEvent] {
-        let later = &self.0[self.0.partition_point(|event| event.at < from)..];
+        let later = &self.events[self.events.partition_point(|event| event.at < from)..];
         &later[..later.partition_point(|event| event.at <= to)]
     }
 }

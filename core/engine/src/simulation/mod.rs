@@ -3,7 +3,7 @@
 //! The folder has three layers, and imports only point downwards.
 //!
 //! 1. Handlers add methods to [`Simulation`] and coordinate its parts. They call each other through it.
-//!    - `event_loop`: the public API and event dispatch; `budget` limits a run.
+//!    - `event_loop`: the public API and event dispatch; `budget` limits a run, and `fork` copies it.
 //!    - `client` issues requests, `call` runs their attempts, `delivery` dispatches packets, and `task` executes them.
 //!    - `drive` runs protocol drivers; `timers` and `connections` serve single processes.
 //!    - `faults` and `outages` inject failures.
@@ -36,6 +36,7 @@ mod drive;
 mod event;
 mod event_loop;
 mod faults;
+mod fork;
 pub mod lineage;
 pub mod outages;
 mod replicas;
@@ -43,8 +44,11 @@ mod run;
 mod state;
 mod task;
 mod timers;
+mod trace;
 
 pub use event::Event;
 pub use event_loop::Progress;
+pub use fork::Prefix;
 pub use run::Simulation;
 pub use state::listings::Unlisted;
+pub use trace::RequestTrace;

@@ -82,7 +82,7 @@ pub enum Output<T> {
 }
 
 /// The coordinator of two-key (cross-shard) transactions. The [module documentation](self) describes the protocol.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct CrossShardTransactions<T> {
     locks: Locks,
     /// The requests in progress, by ticket (the ID under which a request holds its locks).

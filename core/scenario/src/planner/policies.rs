@@ -2,7 +2,7 @@
 
 use netsplit_base::params::{Issues, Path, Ratio, shorten};
 use netsplit_base::time::Span;
-use netsplit_engine::plan::{Capabilities, DiscoverySettings, RouteSettings, Shape};
+use netsplit_engine::plan::{Capabilities, DiscoverySettings, FirstAttempt, RouteSettings, Shape};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{
     ActiveSettings, Backoff, BudgetSettings, Growth, HedgingSettings, Jitter, Retry,
@@ -43,8 +43,7 @@ pub(super) fn resolve(
     let picks_instance =
         has_leader || is_delivery || limits_instances || call.retry.reselect.is_some();
     policies::connections::add_implied_settings(&mut call, picks_instance);
-    let needs_binding = is_delivery || limits_instances || reads_from_followers;
-    let health_check = call.health_check.as_ref();
+    let (health_check, pool) = (call.health_check.as_ref(), call.connections.as_ref());
     let mut route = RouteSettings {
         timeout: call.timeout,
         deadline: call.deadline,
@@ -65,12 +64,12 @@ pub(super) fn resolve(
         eject_rules: hosts::ejection_rules(&call),
         hosts: hosts::selection_rules(&call),
         cancels: call.cancel || call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
-        has_pool: call.connections.is_some(),
-        pools_per_instance: call.connections.as_ref().is_some_and(|pool| pool.per_instance),
-        holds_connection: call.connections.as_ref().is_some_and(|pool| pool.hold),
+        has_pool: pool.is_some(),
+        pools_per_instance: pool.is_some_and(|pool| pool.per_instance),
+        holds_connection: pool.is_some_and(|pool| pool.hold),
         dns_ttl: call.dns.as_ref().map(|dns| dns.ttl),
         connect_timeout: connect_timeout(&call, instances),
-        binds: call.connections.is_some() || needs_binding,
+        binds: pool.is_some() || is_delivery || limits_instances || reads_from_followers,
         health_check: health_check.map(|check| health::health_check_settings(check, shape)),
         shuts_down_sessions: health_check.is_some_and(|check| check.shutdown_sessions),
         discovery: discovery_settings(scenario, shape, name, &call),
@@ -84,11 +83,12 @@ pub(super) fn resolve(
         request_size: call.request_size.0,
         response_size: call.response_size.0,
         message_times: message_times::resolve(scenario, name),
+        first_attempt: FirstAttempt::default(),
     };
     if has_shared_pool {
         policies::connections::use_shared_dns_pool(&mut route);
     }
-    route
+    route.resolved()
 }
 
 /// The callee of the call `name`, and its number of instances.

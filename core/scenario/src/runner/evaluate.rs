@@ -27,16 +27,25 @@ pub fn evaluate_recording(plan: &Plan, recording: &Recording) -> Summary {
 
 /// Like [`evaluate_recording`], for a context whose derived data the caller also uses.
 pub fn evaluate(facts: &EvaluationContext<'_>) -> Summary {
+    let notices = |metrics: &[Metric]| {
+        let mut caveats = caveats::run_caveats(facts);
+        caveats.extend(cache_errors::notice(facts, metrics));
+        caveats
+    };
     Summary {
         charts: evaluation::charts(facts, &|_| true),
         curves: evaluation::curves(facts),
         state_timelines: evaluation::timelines(facts),
-        ..evaluate_trial(facts)
+        ..summarise(facts, &notices)
     }
 }
 
-/// What a comparison reads of a run: no charts, curves or timelines.
+/// What a comparison reads of a run: no charts, curves or timelines, and of the caveats only the doubts about its results.
 pub fn evaluate_trial(facts: &EvaluationContext<'_>) -> Summary {
+    summarise(facts, &|_| Vec::new())
+}
+
+fn summarise(facts: &EvaluationContext<'_>, notices: &dyn Fn(&[Metric]) -> Vec<Caveat>) -> Summary {
     let plan = facts.plan;
     let recording = facts.recording;
     let metrics = evaluation::measure(facts, None);
@@ -48,8 +57,7 @@ pub fn evaluate_trial(facts: &EvaluationContext<'_>) -> Summary {
         objectives.push(result);
         warnings.extend(warning);
     }
-    let mut caveats = caveats::run_caveats(facts);
-    caveats.extend(cache_errors::notice(facts, &metrics));
+    let mut caveats = notices(&metrics);
     caveats.extend(doubts::of_run(facts));
     let has_failure = objectives.iter().any(|slo| slo.holds == CheckOutcome::No);
     // The cause of a failed SLO names its backlog.

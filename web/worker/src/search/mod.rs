@@ -65,7 +65,7 @@ pub enum SearchResponse {
     Finished(Result<String, String>),
 }
 
-/// What a search has achieved so far.
+/// The progress of a search.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SearchProgress {
     /// The number of finished jobs.

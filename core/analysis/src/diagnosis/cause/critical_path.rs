@@ -9,7 +9,6 @@
 //! The segments neither overlap nor leave gaps, so they add up to the latency.
 
 use std::cell::OnceCell;
-use std::rc::Rc;
 
 use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::status::Status;
@@ -23,6 +22,7 @@ use netsplit_scenario::cause::{Cause, Delay, Mechanism, Place};
 use super::call_tree::{Attempt, Call, CallTree, Task, call_trees};
 use super::conditions::RunConditions;
 use super::deliveries::Delivery;
+use super::holders::ThreadHold;
 use super::index::ObservationIndex;
 use super::lag::LogGrowth;
 use netsplit_replay::figures::request::latency_category::LatencyCategory;
@@ -42,13 +42,14 @@ pub(super) struct TracedRun<'a> {
     pub(super) request_traces: SortedMap<u32, CallTree>,
     pub(super) conditions: RunConditions<'a>,
     pub(super) observation_index: ObservationIndex<'a>,
-    pub(super) lineage: Rc<Lineage>,
+    pub(super) lineage: Lineage,
     pub(super) log_growth: LogGrowth,
     /// By process: its periods of CPU throttling.
     throttled_periods: Vec<Vec<(Instant, Instant)>>,
     /// The request and route of each retry that a limit has denied.
     pub(super) denied_retries: SortedSet<(u32, u16)>,
     pub(super) deliveries: OnceCell<Vec<Delivery>>,
+    pub(super) thread_holds: OnceCell<Vec<Vec<ThreadHold>>>,
 }
 
 impl<'a> TracedRun<'a> {
@@ -60,18 +61,19 @@ impl<'a> TracedRun<'a> {
             request_traces: call_trees(&plan.shape, steps, recording.end),
             conditions: RunConditions::of(plan, recording),
             observation_index: ObservationIndex::of(plan, recording),
-            lineage: Rc::default(),
+            lineage: Lineage::default(),
             log_growth: LogGrowth::of(plan, recording),
             throttled_periods: vec![Vec::new(); plan.shape.processes.len()],
             denied_retries: SortedSet::new(),
             deliveries: OnceCell::new(),
+            thread_holds: OnceCell::new(),
         }
     }
 
     /// Adds the rerun's lineage and annotations, without which waits inside a process stay unknown.
     pub(super) fn with_lineage(
         mut self,
-        lineage: Rc<Lineage>,
+        lineage: Lineage,
         annotations: &[(Instant, Annotation)],
     ) -> Self {
         for &(at, annotation) in annotations {

@@ -66,8 +66,8 @@ impl Viewer {
         lineage: Lineage,
         annotations: &[(Instant, Annotation)],
     ) -> Explanation {
-        let traced_run = TracedRun::new(&self.plan, &self.recording, steps)
-            .with_lineage(lineage.into(), annotations);
+        let traced_run =
+            TracedRun::new(&self.plan, &self.recording, steps).with_lineage(lineage, annotations);
         Explanation {
             latency: self.latency_breakdown(&traced_run, groups),
             failures: groups.failure_sample.explain(&traced_run),

@@ -2,6 +2,8 @@
 //!
 //! A [`Place`] stands for its resource here: a process for its threads, and a call for its connection pool.
 
+use std::ops::Range;
+
 use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::timetable::settings_at;
@@ -12,7 +14,6 @@ use netsplit_scenario::policies::pool_capacity;
 
 use super::call_tree::{Call, CallTree, Task};
 use super::change::most_common;
-use super::conditions::node_of;
 use super::critical_path::{TracedRun, calling_task};
 use super::links::{MAX_DEPTH, is_ordinary, slowdown};
 
@@ -64,7 +65,32 @@ fn open_calls<'a>(
     })
 }
 
+/// The time in which a traced task has a thread.
+#[derive(Clone)]
+pub(super) struct ThreadHold {
+    period: Range<Instant>,
+    request: u32,
+    /// Its index in the request's tree.
+    task: usize,
+}
+
 impl TracedRun<'_> {
+    /// By node, in the order of the requests.
+    fn thread_holds(&self) -> &[Vec<ThreadHold>] {
+        self.thread_holds.get_or_init(|| {
+            let shape = &self.plan.shape;
+            let mut by_node = vec![Vec::new(); shape.topology.nodes.len()];
+            for CallTree { request, tasks, .. } in self.request_traces.values() {
+                for (index, task) in tasks.iter().enumerate() {
+                    let node = usize::from(shape.processes[task.process as usize].node);
+                    let period = task.begun..task.left;
+                    by_node[node].push(ThreadHold { period, request: *request, task: index });
+                }
+            }
+            by_node
+        })
+    }
+
     /// The traced holders of a resource at an instant. A process stands for its whole node.
     fn holders(&self, resource: Place, at: Instant) -> Vec<Holder<'_>> {
         let mut holders = Vec::new();
@@ -79,18 +105,15 @@ impl TracedRun<'_> {
                 }));
             }
             Place::Process(process) => {
-                let processes = node_of(self.plan, process).processes();
-                for journey in self.request_traces.values() {
-                    let tasks = journey.tasks.iter().filter(|task| {
-                        (task.begun..task.left).contains(&at)
-                            && processes.contains(&task.process)
-                            && self.crash_time(task, at).is_none()
-                    });
-                    holders.extend(tasks.map(|task| Holder {
-                        journey,
-                        task: Some(task),
-                        call: open_call(journey, task, at),
-                    }));
+                let node = usize::from(self.plan.shape.processes[process as usize].node);
+                let held = self.thread_holds()[node].iter().filter(|it| it.period.contains(&at));
+                for hold in held {
+                    let journey = &self.request_traces[&hold.request];
+                    let task = &journey.tasks[hold.task];
+                    if self.crash_time(task, at).is_none() {
+                        let call = open_call(journey, task, at);
+                        holders.push(Holder { journey, task: Some(task), call });
+                    }
                 }
             }
         }

@@ -64,6 +64,11 @@ impl Bursts {
         self.usages.push(misses.unwrap_or(ratio).min(f64::from(u32::MAX)));
     }
 
+    /// True if the SLO is missed on average, even if no request misses it on any seed to come.
+    pub(super) fn is_refuted(&self) -> bool {
+        self.usages.iter().sum::<f64>() > BUSY_SEEDS as f64
+    }
+
     pub(super) fn needs_seed(&self) -> bool {
         let (mean, deviation) = mean_and_deviation(&self.values);
         self.is_busy || self.values.len() < MIN_SEEDS || mean + MARGIN_DEVIATIONS * deviation > 1.0

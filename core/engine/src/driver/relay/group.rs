@@ -8,7 +8,7 @@ use crate::packet::Request;
 use crate::vocabulary::Outcome;
 
 /// One or more batching relays. Each publishes every row that it finds unmarked, and marks it once the broker has acknowledged the event.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct RelayGroup {
     relays: Vec<Relay>,
     unmarked_count: u64,

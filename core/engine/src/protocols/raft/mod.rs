@@ -30,6 +30,7 @@ pub(super) enum ReplicaInput {
 }
 
 /// One replica of a Raft group, with its timers.
+#[derive(Clone)]
 pub(super) struct RaftReplica {
     pub(super) raft: Raft<Command, KeyValue, Caller<TaskId>>,
     forwarder: Forwarder<Command, KeyValue, TaskId>,

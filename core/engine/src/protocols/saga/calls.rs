@@ -1,6 +1,6 @@
 //! Saga steps that are ordinary calls, to a service or to a transaction of a database.
 
-use netsplit_base::collections::{SortedMap, SortedSet};
+use netsplit_base::collections::{IdMap, SortedMap, SortedSet};
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga::{CommandReply, IdempotencyKey};
 
@@ -95,9 +95,9 @@ pub(crate) fn is_rejection(outcome: Outcome) -> bool {
 }
 
 /// The calls that an orchestrator has in flight.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct PendingCalls {
-    by_number: SortedMap<u32, StepCall>,
+    by_number: IdMap<StepCall>,
     /// The id of each step's latest in-flight call.
     latest_by_step: SortedMap<IdempotencyKey, u32>,
     /// The sagas whose command timeout has expired, but that are waiting for a call that has its own timeout.
@@ -110,13 +110,13 @@ impl PendingCalls {
     /// Registers a call and returns its id.
     pub(super) fn start(&mut self, call: StepCall) -> u32 {
         self.started_count += 1;
-        self.by_number.insert(self.started_count, call);
+        self.by_number.push(self.started_count, call);
         self.latest_by_step.insert(call.key, self.started_count);
         self.started_count
     }
 
     pub(super) fn finish(&mut self, call_id: u32) -> Option<StepCall> {
-        let call = self.by_number.remove(&call_id)?;
+        let call = self.by_number.remove(call_id)?;
         if self.latest_by_step.get(&call.key) == Some(&call_id) {
             self.latest_by_step.remove(&call.key);
         }
@@ -127,7 +127,7 @@ impl PendingCalls {
     pub(super) fn of_saga(&self, saga: u64) -> impl Iterator<Item = &StepCall> {
         let key = |step| IdempotencyKey { saga, step };
         let call_ids = self.latest_by_step.range(key(0)..=key(u32::MAX));
-        call_ids.filter_map(|(_, call_id)| self.by_number.get(call_id))
+        call_ids.filter_map(|(_, call_id)| self.by_number.get(*call_id))
     }
 
     pub(super) fn clear(&mut self) {

@@ -42,7 +42,7 @@ impl Sender {
     }
 
     /// Sends a reply about a transaction to this sender.
-    pub fn reply<M: Clone + 'static>(
+    pub fn reply<M: Clone + Send + Sync + 'static>(
         self,
         transaction: u64,
         kind: MessageKind,
@@ -56,6 +56,7 @@ impl Sender {
 }
 
 /// The commands that an orchestrator or coordinator has sent and that await a response. Each counts as an in-flight attempt in the call statistics.
+#[derive(Clone)]
 pub struct PendingCommands<K>(SortedMap<K, u16>);
 
 impl<K> Default for PendingCommands<K> {
@@ -96,6 +97,7 @@ impl<K: Copy + Ord> PendingCommands<K> {
 }
 
 /// The commands that a participant is processing until their service time elapses. They hold no thread, but count as load.
+#[derive(Clone)]
 pub struct InService<C> {
     /// The commands by id, each with its arrival time.
     commands: SortedMap<u32, (Instant, C)>,

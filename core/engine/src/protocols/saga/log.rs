@@ -16,12 +16,14 @@ use crate::payload_store::PayloadHandle;
 use crate::vocabulary::Observed;
 
 /// A log of records `P`, and the outputs `O` that wait until their records are durable.
-pub struct TransactionLog<P: Clone + 'static, O>(Storage<P, O>);
+#[derive(Clone)]
+pub struct TransactionLog<P: Clone + Send + Sync + 'static, O>(Storage<P, O>);
 
 /// Returns the random key of a sync whose first record is the given one.
 type SyncKey<P> = fn(&P, &mut dyn Runtime) -> Option<RandomKey>;
 
-enum Storage<P: Clone + 'static, O> {
+#[derive(Clone)]
+enum Storage<P: Clone + Send + Sync + 'static, O> {
     Disk {
         disk: Disk<P, DeferredEffect<O>>,
         /// The incarnation of a process that has started and has not read its log yet.
@@ -43,7 +45,7 @@ pub enum LogEvent<P, O> {
     Ready(O),
 }
 
-impl<P: Clone + 'static, O> TransactionLog<P, O> {
+impl<P: Clone + Send + Sync + 'static, O> TransactionLog<P, O> {
     /// Creates the log of the process with index `number`, in a node of `replicas` processes.
     /// Each sync of an unreplicated log draws by the `sync_key` of its first record.
     pub fn new(number: u32, replicas: u32, sync_key: SyncKey<P>) -> Self {
@@ -205,7 +207,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
     }
 }
 
-impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
+impl<M, P: Clone + Send + Sync + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
     /// Appends the `Persist` records in `outputs` to the log, and returns the outputs to execute now.
     ///
     /// The `observation`, and any messages and replies that follow a record, are held back until that record is durable.
@@ -245,6 +247,7 @@ impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
 }
 
 /// An index, by transaction, of the log records that earlier recoveries have read. It lets the next recovery skip finished transactions.
+#[derive(Clone)]
 pub struct Archive<P> {
     /// The position up to which the log has been read.
     pub cursor: Cursor,

@@ -33,6 +33,7 @@ enum Timeout {
 }
 
 /// The driver of one saga orchestrator process, with its log and timers.
+#[derive(Clone)]
 pub(super) struct OrchestratorDriver {
     settings: OrchestratorSettings,
     /// The upper 32 bits of this orchestrator's saga ids; the lower 32 are the client request.

@@ -54,7 +54,7 @@ pub struct Pairing {
 }
 
 /// A cache of [`Pairing`]s (saga actions matched to their compensations), by orchestrator, step and request type.
-#[derive(Default)]
+#[derive(Clone, Default)]
 #[non_exhaustive]
 pub struct Pairings(SortedMap<(usize, u32, RequestKind), Pairing>);
 

@@ -18,6 +18,7 @@ use crate::payload_store::PayloadHandle;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, SagaChange};
 
 /// The driver of one saga participant process, with its disk and in-progress commands.
+#[derive(Clone)]
 pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,

@@ -29,7 +29,7 @@ const STORE_CALL_ID_BASE: u32 = 1 << 31;
 const MAX_CONCURRENT_READS: usize = 16;
 
 /// A participant's log that is kept in a remote store, with the in-flight calls that write and read it.
-#[derive(Default)]
+#[derive(Clone, Default)]
 #[non_exhaustive]
 pub struct StoredLog {
     route: u16,
@@ -46,6 +46,7 @@ pub struct StoredLog {
 }
 
 /// Records that were written together.
+#[derive(Clone)]
 struct Segment {
     key: u32,
     records: Range<usize>,

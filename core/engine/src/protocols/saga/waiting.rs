@@ -7,6 +7,7 @@ use crate::kernel::Disk;
 use crate::vocabulary::Observed;
 
 /// An effect that is held back until its log records are durable.
+#[derive(Clone)]
 pub enum DeferredEffect<O> {
     /// An observation to record.
     Fact(Observed),

@@ -63,6 +63,7 @@ pub(crate) struct Recorder {
     last_reports: Vec<[Option<(Instant, u64)>; ReportName::COUNT]>,
     /// Whether each request, by id, is selected for detailed tracing.
     pub(super) detailed_requests: Vec<bool>,
+    pub(super) follows_all: bool,
 }
 
 /// The total queue length of a node, and the time of its last change.
@@ -130,6 +131,7 @@ impl Recorder {
             breaker_sequence: 0,
             last_reports: vec![[None; ReportName::COUNT]; shape.processes.len()],
             detailed_requests: Vec::new(),
+            follows_all: false,
         }
     }
 

@@ -31,6 +31,11 @@ impl WarmUp {
 }
 
 impl Recorder {
+    /// Takes the faults of a plan that continues this run into account.
+    pub(crate) fn adopt(&mut self, plan: &Plan) {
+        self.warm_up.deadline = WarmUp::of(plan).deadline;
+    }
+
     /// Notes that a process has become the leader of its node.
     #[cold]
     pub(super) fn note_leader(&mut self, now: Instant, process: u32) {

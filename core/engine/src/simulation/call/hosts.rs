@@ -39,28 +39,29 @@ impl Simulation {
     ///
     /// A call that retries on the same instance keeps its connection slot during the backoff, as in HAProxy. Otherwise a dead instance would look
     /// idle, and least-connections balancing would prefer it.
+    ///
+    /// Returns the outcome that outlier detection counts.
     #[cold]
     pub(super) fn prepare_retry(
         &mut self,
         id: CallId,
         rules: HostRules,
-        mut failed_attempt: Attempt,
+        failed_attempt: &mut Attempt,
         (outcome, value): (Outcome, u32),
-    ) -> Attempt {
+    ) -> Outcome {
         let Some(&call) = self.calls.get(id) else {
-            return failed_attempt;
+            return outcome;
         };
         let settings = &self.settings.routes[call.route as usize];
         let entity = self.shape.routes[call.route as usize].entity;
         let is_retried = call.retry_backoff((outcome, value), settings, self.rng, entity).is_some();
         let is_response = !matches!(outcome, Outcome::Refused | Outcome::Timeout);
-        failed_attempt.is_exempt_from_ejection =
-            rules.ejects_retried_only && is_response && !is_retried;
         let is_last_attempt = !call.is_pending() && call.callee == failed_attempt.callee;
         if is_retried && is_last_attempt && self.retries_same_host(id, &call, rules) {
             self.policies.keep_slot(id, &call, failed_attempt.tickets.take(BULKHEAD));
         }
-        failed_attempt
+        let is_exempt = rules.ejects_retried_only && is_response && !is_retried;
+        if is_exempt { Outcome::Success } else { outcome }
     }
 
     /// Picks an instance that is not in `saturated`, without incrementing its request count. Returns `None` if no instance is usable.

@@ -32,7 +32,7 @@ use super::run::Simulation;
 use super::state::call::{Attempt, Call, CallContext, Caller, Permits};
 use super::state::calls::OutboundResult;
 use crate::packet::{CallId, RemainingDeadline, Request};
-use crate::plan::RetryHost;
+use crate::plan::{FirstAttempt, RetryHost};
 use crate::recording::StepEvent;
 use crate::vocabulary::{Outcome, Verb};
 
@@ -97,6 +97,21 @@ impl Simulation {
         if is_past_deadline {
             return self.finish_call(id, Outcome::Timeout, 0);
         }
+        let settings = &self.settings.routes[route as usize];
+        match settings.first_attempt {
+            FirstAttempt::Direct if call.attempt == 0 && !self.listings.any_unlisted() => {
+                let callee = self.policies.pick_instance(call, settings, self.rng, &[]);
+                self.send_attempt(id, callee, Permits::default());
+            }
+            FirstAttempt::Restricted if call.attempt == 0 => {
+                self.choose_and_send(id, Permits::default());
+            }
+            _ => self.admit_attempt(id, route),
+        }
+    }
+
+    /// Sends an attempt once its callee has a leader, and admission control lets it pass.
+    fn admit_attempt(&mut self, id: CallId, route: u16) {
         if let Some(limit) = self.settings.routes[route as usize].failover_wait
             && self.waits_for_leader(id, limit)
         {
@@ -307,12 +322,12 @@ impl Simulation {
             self.release_attempt(caller, Attempt { tickets, ..ended }, outcome);
             return self.follow_redirect(id, value - 1, ended.tickets);
         }
-        if outcome != Outcome::Success
-            && let Some(rules) = self.settings.routes[caller.1 as usize].hosts
-        {
-            ended = self.prepare_retry(id, rules, ended, (outcome, value));
-        }
-        self.release_attempt(caller, ended, outcome);
+        let rules = self.settings.routes[caller.1 as usize].hosts;
+        let health = match rules.filter(|_| outcome != Outcome::Success) {
+            Some(rules) => self.prepare_retry(id, rules, &mut ended, (outcome, value)),
+            None => outcome,
+        };
+        self.release_attempt_as(caller, ended, outcome, health);
         let settings = &self.settings.routes[caller.1 as usize];
         let hedges = settings.hedge.is_some();
         let limits = settings.retry_limits.is_some();
@@ -474,14 +489,24 @@ impl Simulation {
 
     #[inline(always)]
     fn release_attempt(&mut self, caller: (u32, u16, u32), attempt: Attempt, outcome: Outcome) {
+        self.release_attempt_as(caller, attempt, outcome, outcome);
+    }
+
+    /// `health` is the outcome that outlier detection counts.
+    #[inline(always)]
+    fn release_attempt_as(
+        &mut self,
+        caller: (u32, u16, u32),
+        attempt: Attempt,
+        outcome: Outcome,
+        health: Outcome,
+    ) {
         let (process, route, _) = caller;
         // If the callee has a leader, `LeaderContact` decides which failures count against it.
         let is_healthy = outcome.is_sound() || self.settings.routes[route as usize].has_primary;
         self.policies.load_balancer(process, route).done(attempt.callee, is_healthy);
         if self.settings.routes[route as usize].eject.is_some() {
-            let health_outcome =
-                if attempt.is_exempt_from_ejection { Outcome::Success } else { outcome };
-            self.record_health(caller, attempt.callee, health_outcome);
+            self.record_health(caller, attempt.callee, health);
         }
         if !attempt.tickets.is_empty() {
             self.return_tickets(caller, attempt.tickets, outcome);

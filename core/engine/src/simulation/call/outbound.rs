@@ -79,7 +79,8 @@ impl Simulation {
         let Some(&mut saga) = self.transport.conversation(call.key.saga) else {
             return;
         };
-        let previous_calls = self.saga_steps.count_call(call);
+        let step = self.saga_steps.register(call.key);
+        let previous_calls = self.saga_steps.count_call(step, call);
         let (tag, value) = call.payload().pack();
         let context = CallContext {
             tag,
@@ -93,7 +94,7 @@ impl Simulation {
         let call_site = u64::from(previous_calls) << 32 | u64::from(operation);
         let caller = Caller::Machine { number, task: None };
         let id = self.start_call(caller, process, call.target.route, call_site, context);
-        self.saga_steps.insert(id, *call);
+        self.saga_steps.insert(id, step, *call);
         self.record_step_call(id);
     }
 

@@ -48,7 +48,7 @@ impl Simulation {
         let limits = self.policies.retry_limits(&self.settings, call.process, call.route);
         if limits.is_some_and(|limits| !limits.try_retry(now)) {
             let request = call.context.request;
-            if self.recorder.traces_in_detail(request) {
+            if self.recorder.follows(request) {
                 self.recorder.annotate(self.now, Annotation::RetryDenied(request, call.route));
             }
             return false;

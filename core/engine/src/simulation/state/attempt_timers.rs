@@ -23,6 +23,7 @@ pub(crate) struct Timer {
 }
 
 /// The running timers of all routes.
+#[derive(Clone)]
 pub(crate) struct AttemptTimers(Vec<[VecDeque<Timer>; 2]>);
 
 impl AttemptTimers {

@@ -64,8 +64,6 @@ pub(crate) struct Attempt {
     pub(crate) is_hedge: bool,
     /// True if the callee has reported that it started this attempt.
     pub(crate) has_begun: bool,
-    /// True if outlier detection treats the attempt's failure as a success.
-    pub(crate) is_exempt_from_ejection: bool,
 }
 
 /// The permits of an attempt, one from each admission policy (gate) that it has passed.
@@ -318,7 +316,6 @@ impl Call {
             sent_at: now,
             is_hedge,
             has_begun: false,
-            is_exempt_from_ejection: false,
         });
     }
 

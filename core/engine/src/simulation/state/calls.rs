@@ -31,6 +31,7 @@ pub(crate) struct OutboundResult {
 }
 
 /// All calls in flight, indexed by process and by the task that can cancel them.
+#[derive(Clone)]
 pub(crate) struct Calls {
     by_id: SlotMap<CallId, Call>,
     by_process: ProcessIndex<CallId>,
@@ -108,6 +109,11 @@ impl Calls {
 
     pub(crate) fn values(&self) -> impl Iterator<Item = &Call> {
         self.by_id.values()
+    }
+
+    /// Prepares for the faults of a plan that continues this run.
+    pub(crate) fn adopt(&mut self, plan: &Plan) {
+        self.by_process = ProcessIndex::of(plan, &self.by_id, |call| call.process);
     }
 
     /// Returns the calls of a crashed process, in key order, and clears its index.

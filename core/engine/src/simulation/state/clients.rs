@@ -22,6 +22,7 @@ struct User {
 }
 
 /// The state of all clients. Each vector is indexed by node.
+#[derive(Clone)]
 pub(crate) struct Clients {
     arrival_gaps: Vec<InterarrivalTimes>,
     open_requests: Vec<u32>,

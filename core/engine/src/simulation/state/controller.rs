@@ -69,6 +69,7 @@ pub(crate) struct Context<'a> {
     pub(crate) effects: &'a mut Vec<Effect>,
 }
 
+#[derive(Clone)]
 struct Member {
     process: u32,
     /// The member's version, in this controller's numbering.
@@ -78,11 +79,13 @@ struct Member {
 }
 
 /// A rollout that restarts one replica at a time, regardless of the other replicas' health.
+#[derive(Clone)]
 struct SerialRestart {
     /// The process that is restarting.
     current: Option<u32>,
 }
 
+#[derive(Clone)]
 pub(crate) struct Controller {
     serial_restart: Option<SerialRestart>,
     members: Vec<Member>,

@@ -10,6 +10,7 @@ use crate::driver::TaskId;
 use crate::plan::CpuSettings;
 
 /// The runnable threads and CPU quota of a process. Call [`Self::advance`] before any other change, and no later than [`Self::next_change`].
+#[derive(Clone)]
 pub(crate) struct Cpu {
     pub(crate) settings: CpuSettings,
     /// True while the process is paused or down.
@@ -29,7 +30,7 @@ pub(crate) struct Cpu {
 }
 
 /// The current quota period.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct QuotaPeriod {
     end: Instant,
     spent_quota: Span,

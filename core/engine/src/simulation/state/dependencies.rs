@@ -33,7 +33,7 @@ fn causal_context((client, user): UserId) -> UserId {
 type VersionHistory = Vec<(u32, u64)>;
 
 /// The causal dependencies of all users' writes. The maps are B-trees, because they grow throughout the run and receive inserts in random order.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct CausalDependencies {
     /// The user of each request.
     user_by_request: SortedMap<u32, UserId>,

@@ -3,7 +3,7 @@
 use super::controller::{Controller, Effect};
 use crate::plan::Plan;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Deployments {
     /// The controllers of [`Plan::deployments`], in order, followed by one controller for each rollout that targets something other than a deployment.
     pub(crate) controllers: Vec<Controller>,

@@ -17,7 +17,7 @@ struct SubmittedWrite {
     call: Option<RandomKey>,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct WriteExecutions {
     /// Acknowledged writes, by lineage and key.
     acked_writes: UnorderedSet<(RandomKey, u32)>,

@@ -24,6 +24,7 @@ const SUPERVISOR_FAULT: u32 = u32::MAX;
 const DEPLOYMENT_FAULT: u32 = u32::MAX - 1;
 
 /// The active faults and their effects.
+#[derive(Clone)]
 pub(crate) struct Faults {
     /// The combined fault effects, derived from `effects` by [`Self::recompute_processes`] and [`Self::recompute_links`].
     conditions: Conditions,
@@ -58,6 +59,11 @@ impl Faults {
             held_events: vec![Vec::new(); processes],
             held_count: 0,
         }
+    }
+
+    /// Makes room for the faults of a plan that continues this run.
+    pub(crate) fn adopt(&mut self, plan: &Plan) {
+        self.active_targets.resize(plan.faults.len(), None);
     }
 
     #[inline]

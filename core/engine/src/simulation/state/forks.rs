@@ -4,7 +4,7 @@ use slotmap::SecondaryMap;
 
 use crate::driver::TaskId;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Forks {
     /// The progress of each parent task's fork.
     progress: SecondaryMap<TaskId, ForkProgress>,
@@ -12,7 +12,7 @@ pub(crate) struct Forks {
 }
 
 /// The subtask counts of a task's current fork.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct ForkProgress {
     started: u32,
     running: u32,

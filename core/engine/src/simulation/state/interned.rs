@@ -4,8 +4,8 @@ use netsplit_base::collections::SortedMap;
 
 /// An interning table that gives each distinct value one handle. Values are never removed, so lost, late and duplicated messages need no bookkeeping.
 ///
-/// The index holds a clone of each value, so a value that owns heap memory belongs in an `Rc`.
-#[derive(Default)]
+/// The index holds a clone of each value, so a value that owns heap memory belongs in an `Arc`.
+#[derive(Clone, Default)]
 pub(crate) struct Interner<T> {
     values: Vec<T>,
     handles: SortedMap<T, u32>,

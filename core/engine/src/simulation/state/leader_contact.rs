@@ -11,7 +11,7 @@ const MAX_TIMEOUTS: u8 = 2;
 
 /// A caller's recent results from the presumed leader. Reads and writes are tracked separately, because a leader whose writes block may still serve
 /// reads.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct LeaderContact {
     read_timeouts: TimeoutStreak,
     write_timeouts: TimeoutStreak,
@@ -21,7 +21,7 @@ pub(crate) struct LeaderContact {
     serves_reads: bool,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct TimeoutStreak {
     last_response: Instant,
     /// The number of timed-out attempts that were sent after the last response.

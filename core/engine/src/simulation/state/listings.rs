@@ -17,6 +17,7 @@ pub enum Unlisted {
 }
 
 /// The unlisted processes of every node: those that are removed from load balancing.
+#[derive(Clone)]
 pub(crate) struct Listings {
     /// For each process, a bit mask of the [`Unlisted`] reasons that apply.
     reason_masks: Vec<u8>,

@@ -1,6 +1,5 @@
 //! Call policies: the state that each calling process keeps for each of its routes.
 
-use std::rc::Rc;
 use std::sync::Arc;
 
 use netsplit_base::collections::SortedMap;
@@ -19,7 +18,7 @@ use crate::packet::CallId;
 use crate::plan::{Plan, RouteSettings, Settings, Shape};
 
 /// The policy state of one calling process on one route. Each part is created on first use.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct RouteState {
     /// The retry budgets.
     retry_limits: Option<Box<RetryLimits>>,
@@ -37,7 +36,7 @@ struct RouteState {
 }
 
 /// The instances that a call has already tried.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct AttemptHistory {
     processes: Vec<u32>,
     /// The permits that the call keeps during a backoff, while it holds its connection slot for a retry on the same instance.
@@ -58,6 +57,7 @@ pub(crate) struct DnsRecord {
 /// The state of all call policies: load balancers, admission policies (gates), retry limits, hedging, outlier detection and endpoint lists.
 ///
 /// Each vector has one entry per calling process and route, at the index [`Shape::load_balancer`].
+#[derive(Clone)]
 pub(crate) struct CallPolicies {
     shape: Arc<Shape>,
     load_balancers: Vec<LoadBalancer>,
@@ -70,7 +70,7 @@ pub(crate) struct CallPolicies {
     is_reconfigured: bool,
     /// The instances that each call has tried. Tracked only if the call's retry rules need them.
     attempt_histories: SortedMap<CallId, AttemptHistory>,
-    pub(crate) endpoint_lists: Interner<Rc<InstanceSet>>,
+    pub(crate) endpoint_lists: Interner<Arc<InstanceSet>>,
 }
 
 impl CallPolicies {
@@ -269,7 +269,7 @@ impl CallPolicies {
         expires: Instant,
     ) {
         let instances = handle.and_then(|handle| self.endpoint_lists.get(handle));
-        let instances = instances.map(Rc::as_ref).cloned();
+        let instances = instances.map(Arc::as_ref).cloned();
         if let Some(endpoints) = &mut self.route_mut(process, route).endpoints {
             endpoints.update(instances, expires);
         }

@@ -11,6 +11,7 @@ use crate::plan::{Plan, ProcessPlan};
 use crate::simulation::event::Event;
 
 /// A process of a node.
+#[derive(Clone)]
 pub(crate) struct Process {
     pub(crate) node: u16,
     /// The time at which the process last started.
@@ -47,6 +48,7 @@ impl Process {
 }
 
 /// A process's driver and its counters.
+#[derive(Clone)]
 pub(crate) struct DriverState {
     /// The driver; `None` while it is running a step.
     pub(crate) driver: Option<Box<dyn Driver>>,
@@ -80,7 +82,7 @@ impl DriverState {
 }
 
 /// Connections of a process.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Connections {
     /// The accepted connections, each with the link from its caller.
     accepted: SortedMap<CallId, u32>,
@@ -133,7 +135,7 @@ impl Connections {
 }
 
 /// The timers of a process whose clock may change its rate.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct DriftTimers {
     /// The running timers by id, each with its expiry on the monotonic clock and the event to fire.
     running: SortedMap<u32, (Instant, Event)>,

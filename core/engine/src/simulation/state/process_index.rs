@@ -6,6 +6,7 @@ use slotmap::{Key, SlotMap};
 use crate::plan::Plan;
 
 /// The keys of each process's tasks or calls. Keys of finished work are pruned when a list reaches its capacity.
+#[derive(Clone)]
 pub(super) struct ProcessIndex<K>(Vec<Vec<K>>);
 
 impl<K: Key> ProcessIndex<K> {
@@ -24,6 +25,15 @@ impl<K: Key> ProcessIndex<K> {
                 .any(|fault| fault.effect.is_some_and(crate::kernel::Effect::stops));
         let process_count = if may_stop { plan.shape.processes.len() } else { 0 };
         Self(vec![Vec::new(); process_count])
+    }
+
+    /// The index of a run that `plan` continues. `process_of` gives the process of an entry.
+    pub(super) fn of<V>(plan: &Plan, live: &SlotMap<K, V>, process_of: fn(&V) -> u32) -> Self {
+        let mut index = Self::new(plan);
+        for (key, value) in live {
+            index.add(process_of(value), key, live);
+        }
+        index
     }
 
     /// Indexes a new entry of `live` under its process.

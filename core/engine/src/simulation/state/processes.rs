@@ -10,10 +10,12 @@ use super::process::{DriverState, Process};
 use super::replica::Replica;
 use super::tasks::Tasks;
 use crate::driver::Driver;
+use crate::payload_store::PayloadStore;
 use crate::plan::{Plan, Settings, Shape};
 use crate::recording::{Recorder, Unfinished};
 
 /// The processes, indexed by their number.
+#[derive(Clone)]
 pub(crate) struct Processes {
     by_id: Vec<Process>,
     /// The lifecycle of each process.
@@ -30,6 +32,15 @@ impl Processes {
             by_id: ids.clone().map(|id| Process::new(plan, id, epoch)).collect(),
             replicas: ids.map(|id| Replica::new(plan, id)).collect(),
             disk_records: 0,
+        }
+    }
+
+    /// See [`Driver::reattach`].
+    pub(crate) fn reattach_drivers(&mut self, storage: &mut PayloadStore) {
+        for process in &mut self.by_id {
+            if let Some(DriverState { driver: Some(driver), .. }) = &mut process.driver_state {
+                driver.reattach(process.node, storage);
+            }
         }
     }
 

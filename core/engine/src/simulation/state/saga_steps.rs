@@ -31,20 +31,27 @@ use crate::recording::accesses::AccessId;
 use crate::vocabulary::Outcome;
 
 /// The idempotency state of saga steps. Empty unless a saga calls services or databases.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct SagaSteps {
     /// The saga step of each call. Includes ended calls, whose requests may still arrive.
     context_by_call: UnorderedMap<CallId, StepContext>,
-    steps: SortedMap<IdempotencyKey, StepState>,
+    /// In the order of their first calls.
+    steps: Vec<StepState>,
+    step_ids: SortedMap<IdempotencyKey, StepId>,
     pairings: Pairings,
     /// The newest timeline (leadership epoch) of each database, by node index.
     timelines: SortedMap<u16, u32>,
 }
 
+/// An index into [`SagaSteps::steps`].
+#[derive(Clone, Copy)]
+pub(crate) struct StepId(usize);
+
 /// The saga step that a call belongs to. It propagates to downstream calls like a request header.
 #[derive(Clone, Copy)]
 struct StepContext {
     step: StepCall,
+    id: StepId,
     /// The attempt whose handler caused the call; `None` for the orchestrator's own call, even if a proxy forwards it.
     execution: Option<(CallId, u16)>,
     /// The write transaction that the call runs, if any.
@@ -54,7 +61,7 @@ struct StepContext {
 }
 
 /// The history of one step.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct StepState {
     /// The number of calls so far, as `[action, compensation]`.
     call_counts: [u32; 2],
@@ -91,9 +98,22 @@ impl SagaSteps {
         self.context_by_call.len() as u64
     }
 
+    /// The id of a step, which is added if it is new.
+    pub(crate) fn register(&mut self, key: IdempotencyKey) -> StepId {
+        *self.step_ids.entry(key).or_insert_with(|| {
+            self.steps.push(StepState::default());
+            StepId(self.steps.len() - 1)
+        })
+    }
+
+    /// The steps in the order of their keys.
+    fn in_order(&self) -> impl Iterator<Item = (IdempotencyKey, &StepState)> {
+        self.step_ids.iter().map(|(key, id)| (*key, &self.steps[id.0]))
+    }
+
     /// Counts a call, and returns the number of earlier calls of the same action or compensation.
-    pub(crate) fn count_call(&mut self, call: &StepCall) -> u32 {
-        let step = self.steps.entry(call.key).or_default();
+    pub(crate) fn count_call(&mut self, id: StepId, call: &StepCall) -> u32 {
+        let step = &mut self.steps[id.0];
         let count = &mut step.call_counts[usize::from(call.compensates)];
         // A compensation without a timeout is called again while it is still in flight.
         step.has_undo_failed |= call.compensates && *count > 0;
@@ -102,9 +122,9 @@ impl SagaSteps {
     }
 
     /// Registers a call of the orchestrator.
-    pub(crate) fn insert(&mut self, id: CallId, step: StepCall) {
-        let context = StepContext { step, execution: None, write: None, access: None };
-        self.context_by_call.insert(id, context);
+    pub(crate) fn insert(&mut self, call: CallId, id: StepId, step: StepCall) {
+        let context = StepContext { step, id, execution: None, write: None, access: None };
+        self.context_by_call.insert(call, context);
     }
 
     /// Passes the step of a request, if it has one, to a call that the request causes.
@@ -136,11 +156,9 @@ impl SagaSteps {
 
     /// The steps that are undone only because their rejected compensation was retried until the action had arrived.
     pub(crate) fn overtaken(&self) -> Vec<IdempotencyKey> {
-        let steps = self
-            .steps
-            .iter()
-            .filter(|(_, step)| step.was_undo_early && step.succeeded == [true; 2]);
-        steps.map(|(key, _)| *key).collect()
+        let steps =
+            self.in_order().filter(|(_, step)| step.was_undo_early && step.succeeded == [true; 2]);
+        steps.map(|(key, _)| key).collect()
     }
 
     /// Notes the outcome of a call or of one of its attempts, if it is a compensation.
@@ -153,14 +171,14 @@ impl SagaSteps {
 
     /// The steps whose last attempt to compensate has failed.
     pub(crate) fn failed_compensations(&self) -> Vec<IdempotencyKey> {
-        self.steps.iter().filter(|(_, step)| step.has_undo_failed).map(|(key, _)| *key).collect()
+        self.in_order().filter(|(_, step)| step.has_undo_failed).map(|(key, _)| key).collect()
     }
 
     /// The saga step that a call executes directly, with its state; `None` for downstream calls made by the step's handler.
     pub(crate) fn direct_step_mut(&mut self, id: CallId) -> Option<(StepCall, &mut StepState)> {
         let context =
             self.context_by_call.get(&id).filter(|context| context.execution.is_none())?;
-        Some((context.step, self.steps.get_mut(&context.step.key)?))
+        Some((context.step, &mut self.steps[context.id.0]))
     }
 }
 

@@ -17,7 +17,7 @@ use crate::packet::{CallId, Request};
 use crate::plan::Plan;
 
 /// The workers of one process.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Workers {
     pool: ThreadPool<TaskId>,
     /// The number of parked tasks, which wait without holding a worker.
@@ -25,6 +25,7 @@ struct Workers {
 }
 
 /// All tasks, their worker pools and the run queue.
+#[derive(Clone)]
 pub(crate) struct Tasks {
     by_id: SlotMap<TaskId, Task>,
     by_process: ProcessIndex<TaskId>,
@@ -87,6 +88,11 @@ impl Tasks {
 
     pub(crate) fn values(&self) -> impl Iterator<Item = &Task> {
         self.by_id.values()
+    }
+
+    /// Prepares for the faults of a plan that continues this run.
+    pub(crate) fn adopt(&mut self, plan: &Plan) {
+        self.by_process = ProcessIndex::of(plan, &self.by_id, |task| task.process);
     }
 
     /// Returns the tasks of a crashed process, in key order, and clears its index.

@@ -148,6 +148,7 @@ impl<'a> DeliverySink<'a> {
 }
 
 /// The network, the payloads in flight and the conversations between drivers.
+#[derive(Clone)]
 pub(crate) struct Transport {
     shape: Arc<Shape>,
     network: Network<Packet>,

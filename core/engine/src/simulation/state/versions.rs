@@ -1,6 +1,6 @@
 //! Session guarantees by key version: the contents of the [`SessionVersions`] that messages carry, and the versions that users remember.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use netsplit_base::collections::SortedMap;
 
@@ -15,11 +15,11 @@ use crate::plan::Plan;
 type UserId = (u16, u32);
 
 /// The version vectors of sessions. Empty unless a store gives session guarantees by key version.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct VersionTable {
     is_enabled: bool,
     /// The interned version vectors, each of which maps a store to a version.
-    vectors: Interner<Rc<SortedMap<u16, u64>>>,
+    vectors: Interner<Arc<SortedMap<u16, u64>>>,
     /// The payloads of requests that carry versions.
     payloads: Interner<(PayloadTag, u32, SessionVersions)>,
     /// For each user and key, the newest versions seen in any successful response.
@@ -68,13 +68,13 @@ impl VersionTable {
         versions: SessionVersions,
         minimums: impl IntoIterator<Item = (u16, u64)>,
     ) -> SessionVersions {
-        let vector = self.vectors.get(versions.0).map(Rc::as_ref);
+        let vector = self.vectors.get(versions.0).map(Arc::as_ref);
         let mut vector = vector.cloned().unwrap_or_default();
         for (store, version) in minimums {
             let stored_version = vector.entry(store).or_default();
             *stored_version = version.max(*stored_version);
         }
-        SessionVersions(self.vectors.intern(Rc::new(vector)))
+        SessionVersions(self.vectors.intern(Arc::new(vector)))
     }
 
     /// Merges two version vectors, keeping the newer version for each store.
@@ -86,7 +86,7 @@ impl VersionTable {
         if left == right {
             return left;
         }
-        let right_vector = self.vectors.get(right.0).map_or_default(Rc::clone);
+        let right_vector = self.vectors.get(right.0).map_or_default(Arc::clone);
         self.with_minimums(left, right_vector.iter().map(|(store, version)| (*store, *version)))
     }
 

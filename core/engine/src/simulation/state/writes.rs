@@ -6,6 +6,7 @@ use crate::write_values::{MAX_ORDINAL, can_encode_ordinal, has_idempotency_keys}
 /// The sentinel index that ends a request's linked list of writes.
 const END_OF_LIST: u32 = u32::MAX;
 
+#[derive(Clone)]
 struct Write {
     /// Identifies the execution of a handler step, across retries.
     step: u64,
@@ -15,6 +16,7 @@ struct Write {
     ordinal: u8,
 }
 
+#[derive(Clone)]
 pub(crate) struct WriteOrdinals {
     /// Whether each node has idempotency keys.
     has_keys: Vec<bool>,

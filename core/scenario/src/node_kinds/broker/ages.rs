@@ -12,9 +12,11 @@ use super::plan::SubscriptionPlan;
 const MIN_CHECK_DELAY: Span = Span(1_000);
 
 /// The events that are subject to retention, by topic.
+#[derive(Clone)]
 pub(super) struct RetentionTracker(SortedMap<RequestKind, TopicRetention>);
 
 /// The events of a topic.
+#[derive(Clone)]
 struct TopicRetention {
     /// The retention period.
     period: Span,

@@ -122,6 +122,7 @@ impl LogRecord {
 }
 
 /// The log of a process.
+#[derive(Clone)]
 pub(super) enum Log {
     /// No log: events are only in memory.
     Memory,
@@ -132,6 +133,7 @@ pub(super) enum Log {
 }
 
 /// A log on one disk. Publishers wait for the sync; a duplicate publish waits without adding an event.
+#[derive(Clone)]
 pub(super) struct DiskLog {
     pub(super) disk: Disk<LogRecord, (TaskId, Option<Request>)>,
     /// The number of records that triggers the next compaction.

@@ -18,6 +18,7 @@ use netsplit_machines::events::{ConsumerGroup, GroupChange, Input};
 use super::plan::GroupPlan;
 
 /// The members of a group.
+#[derive(Clone)]
 pub(super) struct GroupMembership {
     plan: GroupPlan,
     session_detector: HeartbeatMonitor<FixedTimeout>,

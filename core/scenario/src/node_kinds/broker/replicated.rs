@@ -22,6 +22,7 @@ use super::log::{LogRecord, PublishedEvent, TransactionalEvents, delivery_reques
 use super::plan::Settings;
 
 /// A replica of the log, and how far its broker has processed it.
+#[derive(Clone)]
 pub(super) struct ReplicatedLog {
     pub(super) replica: Replica<LogProcess>,
     /// The term in which this replica leads, as last reported to the broker.
@@ -163,6 +164,7 @@ fn unfinished_events(records: &[LogRecord]) -> Vec<Request> {
 }
 
 /// A replica of the log or its controller, and its timers.
+#[derive(Clone)]
 pub(super) struct LogProcess {
     machine: InSync<TaskId, LogRecord>,
     replica_number: u32,
@@ -179,7 +181,7 @@ pub(super) struct LogProcess {
 }
 
 /// The publish calls in a leader's log, for deduplication.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct PublishedCalls {
     /// The term in which the calls were read from the log.
     term: u64,

@@ -15,6 +15,7 @@ use netsplit_machines::traffic::{Cache, Lookup};
 use super::plan::Settings;
 
 /// A cache and the writes that it has not yet flushed to the backing store.
+#[derive(Clone)]
 pub(super) struct CacheDriver {
     settings: Settings,
     /// The instance number.

@@ -12,7 +12,9 @@ use netsplit_machines::detection::{
 use super::plan::Settings;
 
 /// A failure detector that can be reconfigured during a run.
-pub(super) trait ConfigurableDetector: Detector<Message: TracedMessage> {
+pub(super) trait ConfigurableDetector:
+    Detector<Message: TracedMessage + Send + Sync> + Clone + Send + Sync + 'static
+{
     fn configure(&mut self, settings: &Settings);
 }
 
@@ -47,6 +49,7 @@ impl TracedMessage for SwimMessage {
 }
 
 /// A process with its detector.
+#[derive(Clone)]
 pub(super) struct ClusterDriver<D> {
     detector: D,
     /// The member number within the cluster.

@@ -39,6 +39,7 @@ pub(super) struct Batch {
 }
 
 /// An event store's state machine, its disk, and its snapshot or replay stage.
+#[derive(Clone)]
 pub(super) struct EventStoreDriver {
     settings: Settings,
     machine: EventStore,

@@ -13,6 +13,7 @@ use super::driver::{Batch, PollRequest};
 use super::plan::ProjectionSettings;
 
 /// A projection's state and log offset.
+#[derive(Clone)]
 pub(super) struct ProjectionDriver {
     settings: ProjectionSettings,
     /// The replica number.

@@ -16,6 +16,7 @@ use netsplit_machines::events::{Change, EventType, Ledger, Rule};
 use super::plan::Settings;
 
 /// A ledger with its disk and its outbox.
+#[derive(Clone)]
 pub(super) struct LedgerDriver {
     settings: Arc<Settings>,
     ledger: Ledger,
@@ -41,6 +42,7 @@ enum Record {
 }
 
 /// A response and its effects, which wait for the fsync.
+#[derive(Clone)]
 struct PendingReply {
     task: TaskId,
     request: Request,

@@ -11,6 +11,7 @@ use netsplit_machines::resilience::{Grant, RateLimiter};
 use super::plan::Settings;
 
 /// The rate limiters, per key if configured, and the delayed requests.
+#[derive(Clone)]
 pub(super) struct LimiterDriver {
     settings: Settings,
     limiters: SortedMap<u32, RateLimiter>,

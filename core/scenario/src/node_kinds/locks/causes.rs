@@ -8,6 +8,7 @@ use netsplit_engine::vocabulary::{LeaseChange, Observed};
 
 use crate::cause::{Delay, Mechanism, Part, divide_by_total};
 
+#[derive(Clone)]
 struct Grant<'a> {
     observation: &'a Observation,
     request: u32,

@@ -17,6 +17,7 @@ use super::plan::Settings;
 type AttemptId = (CallId, u16);
 
 /// The locks, and the timers of their leases.
+#[derive(Clone)]
 pub(super) struct LocksDriver {
     settings: Settings,
     leases: Leases<LockRequest>,
@@ -35,7 +36,7 @@ pub(super) struct LocksDriver {
 }
 
 /// The state of the replicated log up to the cursor.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Checkpoint {
     last_token: u32,
     leases: SortedMap<u32, Lease>,

@@ -15,6 +15,7 @@ use netsplit_machines::traffic::InstanceSet;
 use super::plan::Settings;
 
 /// The driver of a service registry.
+#[derive(Clone)]
 pub(super) struct RegistryDriver {
     /// The node index and processes of each service that registers here.
     services: Vec<(u32, Range<u32>)>,

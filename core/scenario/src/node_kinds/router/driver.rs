@@ -22,6 +22,7 @@ use super::timer::Timer;
 use super::transfers::Transfers;
 
 /// A router, its directory, and the calls that it has in flight.
+#[derive(Clone)]
 pub(super) struct RouterDriver {
     settings: RouterSettings,
     directory: Directory<KeyOperation>,

@@ -9,7 +9,7 @@ use netsplit_machines::traffic::Migration;
 use super::timer::Timer;
 
 /// Keys that were read at their old shards and have not reached the new ones.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Transfers {
     /// The queued migrations with their values. The migration at the front is in transit.
     queue: VecDeque<(Migration, u32)>,

@@ -81,6 +81,7 @@ pub(super) fn heartbeat_settings(
 }
 
 /// A process that registers.
+#[derive(Clone)]
 struct HeartbeatDriver {
     settings: Registration,
     /// The process index.

@@ -24,6 +24,7 @@ use super::settings::CoordinatorSettings;
 type MachineOutput = CoordinatorOutput<Command, TaskId>;
 
 /// A coordinator, its disk, and its timers.
+#[derive(Clone)]
 pub(super) struct CoordinatorDriver {
     settings: CoordinatorSettings,
     machine: Coordinator<Command, TaskId>,

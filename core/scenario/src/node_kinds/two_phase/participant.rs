@@ -32,6 +32,7 @@ const SERVICE_CALL_STAGE: u8 = u8::MAX;
 const INQUIRY_TIMER: u32 = 1;
 
 /// A participant, its disk, and its commands in progress.
+#[derive(Clone)]
 pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,

@@ -46,6 +46,7 @@ impl GateSettings for Settings {
 /// Permits are interchangeable, so all tickets are the same.
 const PERMIT: GatePermit = GatePermit(0);
 
+#[derive(Clone)]
 struct BulkheadGate(Bulkhead<CallId>);
 
 impl Gate for BulkheadGate {

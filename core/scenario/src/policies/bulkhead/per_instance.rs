@@ -13,6 +13,7 @@ use netsplit_machines::resilience::BulkheadSettings;
 /// The ticket of an attempt that has no usable instance, and so fails after admission. All other tickets are instance numbers.
 const UNASSIGNED: GatePermit = GatePermit(u32::MAX - 1);
 
+#[derive(Clone)]
 pub(super) struct InstanceGate {
     total: BulkheadSettings,
     instance_permits: Vec<u32>,
@@ -24,7 +25,7 @@ pub(super) struct InstanceGate {
     admitted_calls: VecDeque<(CallId, GatePermit)>,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Instance {
     in_flight: u32,
     queue: VecDeque<CallId>,

@@ -19,6 +19,7 @@ use super::Settings;
 use super::pool::Pool;
 
 /// The pools of one calling process on one route.
+#[derive(Clone)]
 pub(super) struct PoolGate {
     settings: Settings,
     /// One pool per instance in order, or one shared pool, or both with the shared pool last. The pools are created on first use.
@@ -44,6 +45,7 @@ pub(super) struct PoolGate {
 }
 
 /// An open connection.
+#[derive(Clone)]
 struct OpenConnection {
     pool: usize,
     callee: u32,

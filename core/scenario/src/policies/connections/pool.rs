@@ -10,6 +10,7 @@ use netsplit_machines::resilience::{ConnectionPool, ConnectionSettings};
 use super::Settings;
 
 /// A pool with the state of its connection attempts.
+#[derive(Clone)]
 pub(super) struct Pool {
     pub(super) connections: ConnectionPool<CallId, CallId>,
     /// The instance that all of the pool's connections lead to, or `None` for a shared pool.

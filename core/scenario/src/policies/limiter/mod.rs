@@ -108,6 +108,7 @@ impl GateSettings for Settings {
 }
 
 /// The limit that decides which calls of a process pass.
+#[derive(Clone)]
 enum LimitGate {
     Rate(RateLimiter),
     /// An adaptive limit, with the start time of each admitted call.

@@ -20,6 +20,7 @@ impl GateSettings for PerUserSettings {
     }
 }
 
+#[derive(Clone)]
 struct UserGate {
     rate: RateSettings,
     limiters_by_user: SortedMap<u32, RateLimiter>,

@@ -14,7 +14,7 @@ use super::SingleSettings;
 use super::keys::Deduplicator;
 
 /// The machine and its disk.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct SingleDriver {
     machine: SingleNode,
     disk: Disk<Record, PendingReply>,

@@ -9,6 +9,7 @@ use netsplit_machines::transactions::idempotency::{Admission, IdempotencyKeys, O
 use super::params::{self, Idempotency};
 
 /// The idempotency keys of one process.
+#[derive(Clone)]
 pub(crate) struct Deduplicator<K> {
     settings: Idempotency,
     known_keys: IdempotencyKeys<K, TaskId, Outcome>,

@@ -4,7 +4,6 @@ mod extent;
 pub(super) mod faults;
 pub(crate) mod focus;
 
-use std::rc::Rc;
 use std::sync::Arc;
 
 use netsplit_base::collections::SortedMap;
@@ -15,8 +14,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::{EvaluationContext, checked_ratio};
 use netsplit_engine::plan::{Plan, ResolvedTarget, Slo};
 use netsplit_engine::recording::{Recording, RouteSeries};
-use netsplit_engine::simulation::lineage::Lineage;
-use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_engine::simulation::{Progress, RequestTrace};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
 use netsplit_scenario::cause::{Cause, Harm, Mechanism, Part, Place, Witness};
 
@@ -28,7 +26,7 @@ use super::super::links::has_traced_root;
 use super::chain::Links;
 use super::mix::MeasuredRequest;
 use super::tally::CauseTotals;
-use crate::experiment::traced_rerun;
+use crate::experiment::Tracer;
 
 /// The numbers of traced requests: of all, of the slowest 2 %, and of the slowest 2 % of successes.
 const SAMPLE_SIZES: [usize; 3] = [300, 80, 40];
@@ -104,8 +102,7 @@ pub struct Profile {
 /// The traced rerun that produces a [`Profile`]. It can be advanced incrementally.
 pub struct Profiler {
     selection: Selection,
-    simulation: Simulation,
-    lineage: Lineage,
+    tracer: Tracer,
 }
 
 /// The requests and harms of a run that one [`Profile`] is about.
@@ -129,24 +126,31 @@ struct Selection {
 impl Profiler {
     /// Selects requests from a finished run, and prepares its rerun. `summary` and `seed` must be that run's.
     pub fn new(plan: &Arc<Plan>, recording: &Arc<Recording>, summary: Summary, seed: u32) -> Self {
-        Self::of(Selection::of_whole_run(plan, recording, summary), seed)
+        Self::with(plan, recording, summary, Tracer::rerun(plan, recording, seed))
     }
 
-    fn of(selection: Selection, seed: u32) -> Self {
-        let Selection { plan, recording, followed, .. } = &selection;
-        let simulation = traced_rerun(plan, recording, seed, followed);
-        Self { selection, simulation, lineage: Lineage::default() }
+    pub(crate) fn with(
+        plan: &Arc<Plan>,
+        recording: &Arc<Recording>,
+        summary: Summary,
+        tracer: Tracer,
+    ) -> Self {
+        Self::of(Selection::of_whole_run(plan, recording, summary), tracer)
+    }
+
+    fn of(selection: Selection, tracer: Tracer) -> Self {
+        Self { tracer: tracer.following(&selection.followed), selection }
     }
 
     /// Simulates at most `events` events.
     pub fn advance(&mut self, events: u32) -> Progress {
-        self.lineage.advance(&mut self.simulation, events)
+        self.tracer.advance(events)
     }
 
     /// Completes the rerun.
     pub fn finish(mut self) -> Profile {
         while self.advance(u32::MAX) == Progress::Running {}
-        self.selection.profile(&self.simulation.finish(), Instant::NEVER, self.lineage.into())
+        self.selection.profile(&self.tracer.finish(), Instant::NEVER)
     }
 }
 
@@ -245,17 +249,15 @@ impl Selection {
         violations.collect()
     }
 
-    /// Reads a traced rerun up to `end`. That may have followed other requests too.
-    fn profile(mut self, rerun: &Recording, end: Instant, lineage: Rc<Lineage>) -> Profile {
+    /// Reads a trace up to `end`. It may have other requests too.
+    fn profile(self, trace: &RequestTrace, end: Instant) -> Profile {
         let violations = self.harm_by_verdict();
         let plan = &self.plan;
         let recording = &*self.recording;
         let summary = self.summary;
-        sort::ascending(&mut self.followed);
-        let mut steps = rerun.steps.clone();
-        steps.retain(|step| step.at <= end && self.followed.binary_search(&step.request).is_ok());
+        let RequestTrace { steps, annotations, lineage } = trace.of_requests(&self.followed, end);
         let traced_run =
-            TracedRun::new(plan, recording, &steps).with_lineage(lineage, &rerun.annotations);
+            TracedRun::new(plan, recording, &steps).with_lineage(lineage, &annotations);
         let seconds = EvaluationContext::new(plan, recording).seconds().max(1e-9);
         let attempt_rates = recording.routes.iter().map(|route| {
             (route.window.attempts as f64 / seconds, route.window.originals as f64 / seconds)

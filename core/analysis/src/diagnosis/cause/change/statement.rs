@@ -51,12 +51,29 @@ pub(super) fn state(study: &ChangeStudy) -> Result<Change, RequiredRun> {
 impl ChangeStudy {
     /// The change between the two shown runs, once both are traced. No other seed confirms its effects, so its sentence must not be shown.
     pub fn unconfirmed_change(&self) -> Option<Change> {
-        let pair = [self.results(BEFORE, 0).ok()?, self.results(AFTER, 0).ok()?];
-        let mut effects = seeds::noticeable_effects(&[pair], 1, &self.focus, self.slos());
+        let mut effects = self.first_effects()?;
         for effect in &mut effects {
             effect.is_confirmed = true;
         }
         describe(self, &effects).ok()
+    }
+
+    /// Like [`Self::unconfirmed_change`], if its effects are obvious. Its sentence may be shown as pending.
+    pub fn obvious_change(&self) -> Option<Change> {
+        let mut effects = self.first_effects()?;
+        let requests = |side| Some(self.shown_profile(side)?.latencies.len());
+        let requests = requests(0)?.min(requests(1)?);
+        for effect in &mut effects {
+            effect.is_confirmed = effect.is_obvious(requests);
+        }
+        let change = describe(self, &effects).ok().filter(|_| !needs_more_seeds(&effects))?;
+        change.subject.is_some().then_some(change)
+    }
+
+    /// The effects on the first seed.
+    fn first_effects(&self) -> Option<Vec<Effect<'_>>> {
+        let pair = [self.results(BEFORE, 0).ok()?, self.results(AFTER, 0).ok()?];
+        Some(seeds::noticeable_effects(&[pair], 1, &self.focus, self.slos()))
     }
 }
 

@@ -17,6 +17,7 @@ type ReasonFlags = [bool; 4];
 
 const NO_REASONS: ReasonFlags = [false; 4];
 
+#[derive(Clone)]
 pub(super) struct Endpoint {
     /// The reasons for removal that have propagated to the callers.
     published_reasons: ReasonFlags,

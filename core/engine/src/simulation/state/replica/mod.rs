@@ -149,6 +149,7 @@ impl Context<'_> {
 }
 
 /// The lifecycle state of one process.
+#[derive(Clone)]
 pub(crate) struct Replica {
     process: u32,
     settings: LifecycleSettings,

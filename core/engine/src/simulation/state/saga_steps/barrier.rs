@@ -31,13 +31,14 @@ pub(super) struct WriteId {
 }
 
 /// An attempt that a primary has begun, and whose outcome is unknown.
+#[derive(Clone)]
 struct InDoubtAttempt {
     task: TaskId,
     node: u16,
     timeline: u32,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct WriteState {
     /// The `(database node index, commit number)` of each commit.
     commits: Vec<(u16, u32)>,
@@ -66,7 +67,7 @@ impl WriteState {
 type ProcedureCallKey = ((CallId, u16), Procedure);
 
 /// The transactions of one step.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Barrier {
     writes: SortedMap<WriteId, WriteState>,
     /// The lineage (retry identity) of each distinct call, in order. A downstream retry shares the lineage of the call that it repeats.
@@ -158,7 +159,7 @@ impl SagaSteps {
         {
             return;
         }
-        let barrier = &mut self.steps.entry(key).or_default().barrier;
+        let barrier = &mut self.steps[context.id.0].barrier;
         let occurrence = context.execution.map_or(0, |execution| {
             super::occurrence(barrier.lineages.entry((execution, procedure)).or_default(), lineage)
         });
@@ -169,7 +170,7 @@ impl SagaSteps {
 
     fn write_mut(&mut self, id: CallId) -> Option<&mut WriteState> {
         let context = self.context_by_call.get(&id)?;
-        let barrier = &mut self.steps.get_mut(&context.step.key)?.barrier;
+        let barrier = &mut self.steps[context.id.0].barrier;
         barrier.writes.get_mut(&context.write?)
     }
 
@@ -183,7 +184,7 @@ impl SagaSteps {
         let context =
             self.context_by_call.get(&id).filter(|context| context.step.step.idempotent)?;
         let pairing = self.pairings.get(plan, context.step.key, kind);
-        let state = self.steps.get(&context.step.key)?;
+        let state = &self.steps[context.id.0];
         let response = state.skip_outcome(context.write?, pairing, &self.timelines);
         let write = self.write_mut(id)?;
         write.was_skipped |= response == Some(Outcome::Success);
@@ -217,10 +218,8 @@ impl SagaSteps {
             return;
         };
         write.lost_commits += 1;
-        if let Some(call) = self.step_of(id)
-            && let Some(state) = self.steps.get_mut(&call.key)
-        {
-            state.succeeded[usize::from(call.compensates)] = false;
+        if let Some(context) = self.context_by_call.get(&id) {
+            self.steps[context.id.0].succeeded[usize::from(context.step.compensates)] = false;
         }
     }
 
@@ -237,21 +236,21 @@ impl SagaSteps {
 
     /// True if a transaction of a step's action has committed, or still may.
     pub(crate) fn may_have_written(&self, call: &StepCall) -> bool {
-        let state = self.steps.get(&call.key);
+        let state = self.step_ids.get(&call.key).map(|id| &self.steps[id.0]);
         state.is_some_and(|state| {
             state.barrier.count_transactions(&self.timelines, |id| !id.compensates) != (0, 0)
         })
     }
 
     /// The commits of every step, for the recording.
-    pub(crate) fn into_writes(self) -> Vec<SagaWrite> {
-        let saga_writes = self.steps.into_iter().flat_map(|(step, state)| {
-            let writes = state.barrier.writes.into_iter();
+    pub(crate) fn writes(&self) -> Vec<SagaWrite> {
+        let saga_writes = self.in_order().flat_map(|(step, state)| {
+            let writes = state.barrier.writes.iter();
             writes.map(move |(id, write)| SagaWrite {
                 step,
                 compensates: id.compensates,
                 procedure: id.procedure,
-                commits: write.commits,
+                commits: write.commits.clone(),
             })
         });
         saga_writes.collect()

@@ -12,7 +12,7 @@ use crate::recording::saga_writes::HandlerRun;
 type HandlerCallKey = ((CallId, u16), u16, u16);
 
 /// The handlers that have run for one step.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct HandlerLog {
     runs: Vec<HandlerRun>,
     /// The lineage (retry identity) of each distinct call, in order.
@@ -33,7 +33,7 @@ impl SagaSteps {
         };
         let (step, compensates) = (context.step.key, context.step.compensates);
         let endpoint = request.endpoint;
-        let log = &mut self.steps.entry(step).or_default().handlers;
+        let log = &mut self.steps[context.id.0].handlers;
         let occurrence = context.execution.map_or(0, |execution| {
             let known = log.lineages.entry((execution, node, endpoint)).or_default();
             super::occurrence(known, lineage) as u32
@@ -42,6 +42,6 @@ impl SagaSteps {
     }
 
     pub(crate) fn handler_runs(&self) -> Vec<HandlerRun> {
-        self.steps.values().flat_map(|step| &step.handlers.runs).copied().collect()
+        self.in_order().flat_map(|(_, step)| &step.handlers.runs).copied().collect()
     }
 }

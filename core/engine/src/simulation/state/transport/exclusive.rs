@@ -7,6 +7,7 @@ use crate::plan::Settings;
 use crate::simulation::event::{LostPacketId, TimerOwner};
 
 /// A packet that waits for its retransmission timeout.
+#[derive(Clone)]
 pub(super) struct LostPacket {
     packet: Packet,
     /// The number of its transmissions so far.

@@ -5,7 +5,7 @@ mod recovery;
 
 use std::ops::Range;
 
-use netsplit_base::collections::{SortedMap, UnorderedSet};
+use netsplit_base::collections::{IdMap, SortedMap, UnorderedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::packet::{CallId, Packet, Request};
@@ -21,6 +21,7 @@ use super::members::{DeliveryId, GroupInput, GroupMembership};
 use super::plan::{Settings, SubscriptionPlan};
 
 /// A broker's subscriptions and the events that they still need.
+#[derive(Clone)]
 pub(super) struct BrokerDriver {
     settings: Settings,
     subscriptions: Vec<Subscription>,
@@ -29,7 +30,7 @@ pub(super) struct BrokerDriver {
     /// The consumers of each subscription to a queue.
     consumers: SortedMap<usize, Consumers>,
     /// The index range of each topic's subscriptions.
-    subscriptions_by_topic: SortedMap<RequestKind, Range<usize>>,
+    subscriptions_by_topic: Vec<Range<usize>>,
     /// Events by number, as long as any subscription needs them.
     events: SortedMap<u32, RetainedEvent>,
     /// The events that are subject to retention.
@@ -38,7 +39,7 @@ pub(super) struct BrokerDriver {
     /// The publish calls seen so far, for the idempotent producer. A replicated log keeps its own set.
     seen_publish_calls: UnorderedSet<CallId>,
     /// The purpose of each running timer, by generation.
-    timer_purposes: SortedMap<u32, TimerPurpose>,
+    timer_purposes: IdMap<TimerPurpose>,
     timer_generation: u32,
     /// The last event number. It survives restarts, so numbers are never reused.
     last_event_number: u32,
@@ -77,10 +78,12 @@ struct RetainedEvent {
 impl BrokerDriver {
     /// Creates the driver of process `number`.
     pub(super) fn new(settings: Settings, number: u32) -> Self {
-        let mut subscriptions_by_topic: SortedMap<_, Range<usize>> = SortedMap::new();
+        let mut subscriptions_by_topic = Vec::new();
         for (index, subscription) in settings.subscriptions.iter().enumerate() {
-            subscriptions_by_topic.entry(subscription.topic).or_insert(index..index).end =
-                index + 1;
+            let topic = usize::from(subscription.topic.0);
+            subscriptions_by_topic.resize(subscriptions_by_topic.len().max(topic + 1), 0..0);
+            let range = &mut subscriptions_by_topic[topic];
+            *range = if range.end == 0 { index } else { range.start }..index + 1;
         }
         Self {
             subscriptions: new_subscriptions(&settings.subscriptions),
@@ -92,7 +95,7 @@ impl BrokerDriver {
             subscriptions_by_topic,
             events: SortedMap::new(),
             seen_publish_calls: UnorderedSet::default(),
-            timer_purposes: SortedMap::new(),
+            timer_purposes: IdMap::default(),
             timer_generation: 0,
             last_event_number: 0,
             backlog: 0,
@@ -151,7 +154,7 @@ impl BrokerDriver {
     }
 
     fn subscription_indices(&self, topic: RequestKind) -> Range<usize> {
-        self.subscriptions_by_topic.get(&topic).cloned().unwrap_or_default()
+        self.subscriptions_by_topic.get(usize::from(topic.0)).cloned().unwrap_or_default()
     }
 
     /// The subscription that delivers an event on a route.
@@ -163,7 +166,7 @@ impl BrokerDriver {
     /// Registers the purpose of a timer and returns its generation.
     fn register_timer(&mut self, purpose: TimerPurpose) -> u32 {
         self.timer_generation += 1;
-        self.timer_purposes.insert(self.timer_generation, purpose);
+        self.timer_purposes.push(self.timer_generation, purpose);
         self.timer_generation
     }
 
@@ -294,7 +297,7 @@ impl Driver for BrokerDriver {
             }
             return self.drain_log_events(run);
         }
-        match self.timer_purposes.remove(&key.setting) {
+        match self.timer_purposes.remove(key.setting) {
             Some(TimerPurpose::Redelivery(index, event)) => {
                 self.release_failed_job(index, event);
                 self.step_subscription(index, Input::Waited(event), run);

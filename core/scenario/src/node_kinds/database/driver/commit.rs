@@ -9,7 +9,7 @@
 //! The primary sends no response or event until every record that it may depend on is durable, even for aborts and read-only transactions. As in
 //! PostgreSQL, a transaction keeps its locks, and its writes stay invisible, until its record is acknowledged.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use netsplit_engine::driver::Runtime;
 use netsplit_engine::packet::Request;
@@ -53,7 +53,7 @@ impl DatabaseDriver {
             });
         }
         let holds_locks = !commit.writes.is_empty();
-        let record = Rc::new(Record::Committed(commit));
+        let record = Arc::new(Record::Committed(commit));
         let lsn = self.log.append(record, observations, run);
         if holds_locks {
             self.when_acknowledged(Completion::Unlock, run);

@@ -1,13 +1,14 @@
 //! Makes WAL records durable, on a local disk or through replication, and tracks whether this process is the primary.
 
-use std::cell::{Ref, RefCell};
 use std::collections::VecDeque;
-use std::rc::Rc;
+use std::ops::Deref;
+use std::sync::Arc;
 
 use netsplit_base::random::RandomKey;
 use netsplit_engine::driver::operation_keys::{request_key, with_random_key};
 use netsplit_engine::driver::{Driver, Runtime};
 use netsplit_engine::kernel::Disk;
+use netsplit_engine::payload_store::{PayloadStore, Shared};
 use netsplit_engine::vocabulary::Observed;
 
 use super::Query;
@@ -16,6 +17,7 @@ use super::wal::{Checkpoint, Lsn, Record, Wal};
 use crate::node_kinds::database::settings::{Settings, Storage};
 
 /// A change of the log that the driver must handle.
+#[derive(Clone)]
 pub(super) enum LogEvent {
     /// This process is now the primary, and its log ends at this LSN.
     Promoted(Lsn),
@@ -30,8 +32,9 @@ pub(super) enum LogEvent {
 }
 
 /// One process's access to the WAL.
+#[derive(Clone)]
 pub(super) struct Log {
-    wal: Rc<RefCell<Wal>>,
+    wal: Shared<Wal>,
     /// The timeline and the last record, while this process is the primary.
     tail: Option<(usize, Lsn)>,
     acknowledged_lsn: Lsn,
@@ -54,7 +57,7 @@ impl Log {
             }
         };
         Self {
-            wal: Rc::default(),
+            wal: Shared::default(),
             tail: None,
             acknowledged_lsn: Lsn::default(),
             disk: Disk::default(),
@@ -65,16 +68,16 @@ impl Log {
         }
     }
 
-    pub(super) fn wal(&self) -> Ref<'_, Wal> {
-        self.wal.borrow()
+    pub(super) fn wal(&self) -> impl Deref<Target = Wal> {
+        self.wal.read()
     }
 
     pub(super) fn checkpoint(&self, head: Lsn, run: &dyn Runtime) -> Checkpoint {
-        self.wal.borrow_mut().checkpoint(head, run)
+        self.wal.write().checkpoint(head, run)
     }
 
     pub(super) fn mark_published(&self, lsn: Lsn) {
-        self.wal.borrow_mut().mark_published(lsn);
+        self.wal.write().mark_published(lsn);
     }
 
     pub(super) fn is_primary(&self) -> bool {
@@ -103,7 +106,7 @@ impl Log {
     /// Appends a record on the primary. `observations` are emitted when a replica first makes the record visible.
     pub(super) fn append(
         &mut self,
-        record: Rc<Record>,
+        record: Arc<Record>,
         observations: Vec<Observed>,
         run: &mut dyn Runtime,
     ) -> Lsn {
@@ -117,10 +120,10 @@ impl Log {
             Record::Relayed(_) => None,
         });
         let tail = (timeline, previous);
-        let lsn = self.wal.borrow_mut().append(tail, record, observations);
+        let lsn = self.wal.write().append(tail, record, observations);
         self.tail = Some((timeline, lsn));
         if let Some(replication) = &mut self.replication {
-            replication.append(lsn, &self.wal.borrow(), run);
+            replication.append(lsn, &self.wal.read(), run);
         } else {
             self.disk.append(lsn);
             if self.is_volatile {
@@ -133,7 +136,7 @@ impl Log {
     /// Asks how much of the log a read may see. The read fails instead if this replica may not serve it.
     pub(super) fn request_read(&mut self, query: Query, run: &mut dyn Runtime) {
         if let Some(replication) = &mut self.replication {
-            replication.read(query, &self.wal.borrow(), run);
+            replication.read(query, &self.wal.read(), run);
         } else {
             let event = LogEvent::Readable(query, self.acknowledged_lsn);
             self.events.push_back(event);
@@ -143,31 +146,31 @@ impl Log {
     /// Handles a write that arrives while this process is not the primary.
     pub(super) fn redirect_write(&mut self, query: Query, run: &mut dyn Runtime) {
         if let Some(replication) = &mut self.replication {
-            replication.redirect_write(query, &self.wal.borrow(), run);
+            replication.redirect_write(query, &self.wal.read(), run);
         }
     }
 
     /// Emits the observations of the records up to `head`, whose effects are about to become visible.
     pub(super) fn emit_observations(&self, head: Lsn, run: &mut dyn Runtime) {
-        self.wal.borrow_mut().emit_observations(head, run);
+        self.wal.write().emit_observations(head, run);
     }
 
     /// Returns the next log event. If there is none, starts one fsync for all new records (group commit).
     pub(super) fn poll(&mut self, run: &mut dyn Runtime) -> Option<LogEvent> {
         let event = match &mut self.replication {
-            Some(replication) => replication.poll(&self.wal.borrow(), run),
+            Some(replication) => replication.poll(&self.wal.read(), run),
             None => self.events.pop_front(),
         };
         match event {
             Some(LogEvent::Promoted(head)) => {
-                self.tail = Some((self.wal.borrow_mut().fork_timeline(head, run), head));
+                self.tail = Some((self.wal.write().fork_timeline(head, run), head));
                 self.acknowledged_lsn = head;
             }
             Some(LogEvent::Demoted) => self.tail = None,
             Some(LogEvent::Acknowledged(lsn)) => {
                 self.acknowledged_lsn = self.acknowledged_lsn.max(lsn);
                 if let Some((timeline, _)) = self.tail {
-                    let mut wal = self.wal.borrow_mut();
+                    let mut wal = self.wal.write();
                     wal.acknowledge(timeline, self.acknowledged_lsn);
                 }
             }
@@ -188,7 +191,7 @@ impl Log {
         action: impl FnOnce(&mut dyn Driver, &mut dyn Runtime),
     ) {
         if let Some(replication) = &mut self.replication {
-            replication.drive(&self.wal.borrow(), run, action);
+            replication.drive(&self.wal.read(), run, action);
         }
     }
 
@@ -196,9 +199,16 @@ impl Log {
         self.disk.durable().last().copied().unwrap_or_default()
     }
 
-    pub(super) fn recover(&mut self, node: u16, incarnation: u32, run: &mut dyn Runtime) {
+    /// Takes the log that the replicas of a node share.
+    pub(super) fn attach(&mut self, node: u16, storage: &mut PayloadStore) {
         if self.replication.is_some() {
-            self.wal = run.letters().shared(node);
+            self.wal = storage.shared(node);
+        }
+    }
+
+    pub(super) fn recover(&mut self, node: u16, incarnation: u32, run: &mut dyn Runtime) {
+        self.attach(node, run.letters());
+        if self.replication.is_some() {
             self.drive_replication(run, |store, run| store.recover(incarnation, run));
         } else {
             self.events.push_back(LogEvent::Promoted(self.durable_lsn()));
@@ -219,7 +229,7 @@ impl Log {
         self.tail = None;
         self.disk.crash();
         if let Some(replication) = &mut self.replication {
-            replication.crash(&self.wal.borrow(), run);
+            replication.crash(&self.wal.read(), run);
         }
     }
 
@@ -228,7 +238,7 @@ impl Log {
         if let Some(replication) = &mut self.replication {
             replication.store_mut().lose_disk();
         } else {
-            self.wal = Rc::default();
+            self.wal = Shared::default();
         }
     }
 

@@ -21,6 +21,7 @@ use netsplit_engine::driver::{
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
 use netsplit_engine::payload_store::PayloadHandle;
+use netsplit_engine::payload_store::PayloadStore;
 use netsplit_engine::vocabulary::{Outcome, ReportName};
 use netsplit_machines::transactions::database::Database;
 use netsplit_machines::transactions::leases::Fence;
@@ -61,6 +62,7 @@ impl Query {
 }
 
 /// One process of a database. Only the primary has state beyond its log and its reads.
+#[derive(Clone)]
 pub(super) struct DatabaseDriver {
     settings: Settings,
     log: Log,
@@ -322,6 +324,10 @@ impl Driver for DatabaseDriver {
         self.clear_primary_state(run);
         self.report_transactions(run);
         self.report_rows(run);
+    }
+
+    fn reattach(&mut self, node: u16, storage: &mut PayloadStore) {
+        self.log.attach(node, storage);
     }
 
     fn lose_disk(&mut self) {

@@ -1,7 +1,7 @@
 //! The `outbox` option, under which every commit record is also an event. The primary publishes acknowledged events in order per key. It logs its
 //! progress, so that the next primary can resume from there.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Outgoing, Runtime, TimerKey};
@@ -49,7 +49,7 @@ impl DatabaseDriver {
         if has_advanced && self.since_checkpoint >= outbox.events_per_checkpoint.unwrap_or(1) {
             self.since_checkpoint = 0;
             let position = oldest_pending.map_or(self.last_published, |oldest| Lsn(oldest - 1));
-            let record = Rc::new(Record::Relayed(position));
+            let record = Arc::new(Record::Relayed(position));
             self.log.append(record, Vec::new(), run);
         }
     }

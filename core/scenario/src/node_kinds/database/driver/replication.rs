@@ -28,6 +28,7 @@ const HEAD_KEY: u32 = 0;
 const BARRIER_KEY: u32 = 1;
 
 /// The reason for a request to the store.
+#[derive(Clone)]
 enum RequestPurpose {
     /// The first step of a promotion in this term: writes the barrier.
     Barrier(u64),
@@ -40,6 +41,7 @@ enum RequestPurpose {
 }
 
 /// The store of one process, and the requests that it has not answered.
+#[derive(Clone)]
 pub(super) struct Replication {
     store: EmbeddedStore,
     replica: u32,

@@ -21,6 +21,7 @@ use super::wal::{CommitLookupKey, CommitRecord, Lsn};
 use super::{DatabaseDriver, Query, timers};
 
 /// A transaction in progress.
+#[derive(Clone)]
 pub(super) struct OpenTransaction {
     pub(super) owner: TransactionOwner,
     pub(super) request: Request,

@@ -10,7 +10,7 @@
 //!
 //! Only the primary takes part. A new primary finds the prepared transactions in its log, locks their rows again and asks for the decisions.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use netsplit_base::collections::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
@@ -32,6 +32,7 @@ use super::{DatabaseDriver, timers};
 use crate::node_kinds::two_phase::branch::state_observation;
 
 /// The primary's branches. A branch is this database's part of a distributed transaction.
+#[derive(Clone)]
 pub(super) struct Branches {
     /// The branches that are executing their statements.
     executing: SortedMap<BranchId, ExecutingBranch>,
@@ -41,12 +42,14 @@ pub(super) struct Branches {
     committed: SortedSet<BranchId>,
 }
 
+#[derive(Clone)]
 struct ExecutingBranch {
     transaction: u32,
     coordinator: Sender,
     arrived: Instant,
 }
 
+#[derive(Clone)]
 struct InDoubtBranch {
     transaction: u32,
     coordinator: Sender,
@@ -183,7 +186,7 @@ impl DatabaseDriver {
                     vote: self.renumber_commit(vote),
                 };
                 self.await_decision(transaction, &prepared, run);
-                let record = Rc::new(Record::Prepared(prepared));
+                let record = Arc::new(Record::Prepared(prepared));
                 self.log.append(
                     record,
                     vec![state_observation(branch, BranchState::Prepared)],
@@ -283,7 +286,7 @@ impl DatabaseDriver {
             self.database.abort(state.transaction);
         } else if let Some(in_doubt) = self.branches.remove_in_doubt(branch) {
             self.database.abort(in_doubt.transaction);
-            let record = Rc::new(Record::RolledBack(branch));
+            let record = Arc::new(Record::RolledBack(branch));
             self.log.append(record, vec![state_observation(branch, BranchState::Aborted)], run);
         }
     }

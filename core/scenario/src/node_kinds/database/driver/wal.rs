@@ -12,7 +12,7 @@
 mod checkpoint;
 pub mod timelines;
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use netsplit_base::collections::SortedMap;
 use netsplit_base::time::Instant;
@@ -33,7 +33,7 @@ use timelines::Timelines;
 pub struct Lsn(pub u32);
 
 /// A log record.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) enum Record {
     /// A plain write or a transaction, with its idempotency key and its outbox event.
     Committed(CommitRecord),
@@ -45,7 +45,7 @@ pub(super) enum Record {
     Relayed(Lsn),
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct CommitRecord {
     pub(super) request: Request,
     /// The local time of the commit.
@@ -60,7 +60,7 @@ pub(super) struct CommitRecord {
     pub(super) branch: Option<BranchId>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct PrepareRecord {
     pub(super) branch: BranchId,
     pub(super) coordinator: Sender,
@@ -79,8 +79,9 @@ impl CommitRecord {
     }
 }
 
+#[derive(Clone)]
 struct Entry {
-    record: Rc<Record>,
+    record: Arc<Record>,
     previous: Lsn,
     timeline: usize,
     visibility: Visibility,
@@ -91,6 +92,7 @@ struct Entry {
 }
 
 /// The visibility of a record to observers.
+#[derive(Clone)]
 enum Visibility {
     /// Not yet visible. These observations are emitted when a replica exposes the record.
     Hidden(Vec<Observed>),
@@ -100,7 +102,7 @@ enum Visibility {
 }
 
 /// The records of all timelines.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Wal {
     entries: Vec<Entry>,
     timelines: Timelines,
@@ -206,7 +208,7 @@ impl Wal {
     pub(super) fn append(
         &mut self,
         (timeline, previous): (usize, Lsn),
-        record: Rc<Record>,
+        record: Arc<Record>,
         observations: Vec<Observed>,
     ) -> Lsn {
         let lsn = self.next_lsn();

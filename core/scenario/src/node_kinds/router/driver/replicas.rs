@@ -18,7 +18,7 @@ const DRAIN_TIMEOUT: Span = Span::from_millis(1_000);
 const POLL_INTERVAL: Span = Span::from_millis(500);
 
 /// The state with which a router replica coordinates migrations with its peers.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct PeerState {
     replica_number: u32,
     replica_count: u32,

@@ -1,6 +1,5 @@
 //! Profiles only some results of a run. The rerun ends soon after their last witness, and does not start if the recording has their causes.
 
-use std::rc::Rc;
 use std::sync::Arc;
 
 use netsplit_base::result_names::split_metric_id;
@@ -19,6 +18,7 @@ use super::{
     MAX_WITNESSES, Profile, Profiler, Selection, sample_parts, stalled_request, stratified_sample,
     untraced_witnesses,
 };
+use crate::experiment::Tracer;
 
 /// The number of traced requests. A main cause needs fewer than a comparison of two runs.
 const SAMPLE_SIZE: usize = 100;
@@ -39,7 +39,8 @@ impl Profile {
         max_events: f64,
         is_cancelled: &dyn Fn() -> bool,
     ) -> Option<Self> {
-        let mut profiler = FocusedProfiler::new(run, seed, ids, max_events)?;
+        let tracer = Tracer::rerun(&run.plan, &run.recording, seed);
+        let mut profiler = FocusedProfiler::new(run, tracer, ids, max_events)?;
         while profiler.advance(EVENTS_PER_SLICE) == Progress::Running {
             if is_cancelled() {
                 return None;
@@ -60,14 +61,14 @@ pub(crate) struct FocusedProfiler {
 
 impl FocusedProfiler {
     /// Prepares the rerun for the metrics and verdicts `ids`; `None` if it has more than about `max_events` events.
-    pub(crate) fn new(run: &Run, seed: u32, ids: &[String], max_events: f64) -> Option<Self> {
+    pub(crate) fn new(run: &Run, tracer: Tracer, ids: &[String], max_events: f64) -> Option<Self> {
         let mut selection = Selection::untraced(run, ids);
         let (followed, end) = selection.select_requests(run, ids);
         let fraction = end.as_secs() / run.recording.end.as_secs();
         if fraction.min(1.0) * run.recording.events as f64 > max_events {
             return None;
         }
-        let profiler = Profiler::of(Selection { followed, ..selection }, seed);
+        let profiler = Profiler::of(Selection { followed, ..selection }, tracer);
         Some(Self { profiler, fraction, whole_run: None })
     }
 
@@ -75,14 +76,14 @@ impl FocusedProfiler {
     pub(crate) fn with_whole_run(mut self) -> Self {
         let Selection { plan, recording, summary, .. } = &self.profiler.selection;
         let whole_run = Selection::of_whole_run(plan, recording, summary.clone());
-        self.profiler.simulation = self.profiler.simulation.following(&whole_run.followed);
+        self.profiler.tracer = self.profiler.tracer.following(&whole_run.followed);
         Self { whole_run: Some(whole_run), ..self }
     }
 
     /// Simulates about `events` events.
     pub(crate) fn advance(&mut self, events: u32) -> Progress {
         let is_running = (0..events.div_ceil(EVENTS_PER_SLICE)).all(|_| {
-            (self.whole_run.is_some() || self.profiler.simulation.progress() <= self.fraction)
+            (self.whole_run.is_some() || self.profiler.tracer.progress() <= self.fraction)
                 && self.profiler.advance(EVENTS_PER_SLICE) == Progress::Running
         });
         if is_running { Progress::Running } else { Progress::Ended }
@@ -90,13 +91,13 @@ impl FocusedProfiler {
 
     /// The profile of the results and that of the whole run, once the rerun has ended.
     pub(crate) fn finish(self) -> (Profile, Option<Profile>) {
-        let Profiler { selection, mut simulation, lineage } = self.profiler;
-        simulation.cut_short();
-        let (rerun, lineage) = (simulation.finish(), Rc::new(lineage));
+        let Profiler { selection, tracer } = self.profiler;
+        let trace = tracer.finish();
         let end = Instant::ZERO + selection.plan.duration.scaled(self.fraction.min(1.0));
-        let whole_run =
-            self.whole_run.map(|it| it.profile(&rerun, Instant::NEVER, Rc::clone(&lineage)));
-        (selection.profile(&rerun, end, lineage), whole_run)
+        (
+            selection.profile(&trace, end),
+            self.whole_run.map(|it| it.profile(&trace, Instant::NEVER)),
+        )
     }
 }
 

@@ -3,7 +3,7 @@
 //! A promotion reads only the records since the previous checkpoint. The new primary starts with empty tables, and looks up older rows,
 //! fencing tokens, idempotency keys and 2PC decisions in the log when a request needs them.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use netsplit_base::collections::SortedMap;
 use netsplit_engine::driver::Runtime;
@@ -22,7 +22,7 @@ pub(in super::super) struct Checkpoint {
     /// The number of keys that have a value.
     pub(in super::super) key_count: u64,
     /// The prepare records without a decision.
-    pub(in super::super) in_doubt: SortedMap<BranchId, Rc<Record>>,
+    pub(in super::super) in_doubt: SortedMap<BranchId, Arc<Record>>,
 }
 
 /// A key by which a primary looks up a commit.
@@ -58,7 +58,7 @@ impl Wal {
                     }
                 }
                 Record::Prepared(prepared) => {
-                    state.in_doubt.insert(prepared.branch, Rc::clone(&entry.record));
+                    state.in_doubt.insert(prepared.branch, Arc::clone(&entry.record));
                 }
                 Record::RolledBack(branch) => {
                     state.in_doubt.remove(branch);

@@ -2,6 +2,7 @@
 
 use super::Lsn;
 
+#[derive(Clone)]
 struct Timeline {
     /// The last record that this timeline shares with its parent.
     fork_lsn: Lsn,
@@ -12,7 +13,7 @@ struct Timeline {
 }
 
 /// All timelines, oldest first.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Timelines(Vec<Timeline>);
 
 impl Timelines {
