@@ -261,8 +261,13 @@ impl Wording<'_> {
         let (singular, plural) = match group[0].fate {
             Fate::Fails if is_few(group) => {
                 let count = sum(&|it| it.hit).round().max(1.0) as u64;
+                let is_beside = |other: &Suffering<'_>| {
+                    other.is_severe() && group.iter().all(|it| it.harm.victim != other.harm.victim)
+                };
+                let is_rest =
+                    style == Style::Prose && self.evidence.sufferings.iter().any(is_beside);
                 return sentence![
-                    Quantity::count(count, "request"),
+                    Quantity::count(count, if is_rest { "other request" } else { "request" }),
                     if count == 1 { "fails" } else { "fail" }
                 ];
             }
@@ -361,6 +366,12 @@ fn groups<'a>(sufferings: impl Iterator<Item = &'a Suffering<'a>>) -> Vec<Group<
             Some(group) => group.push(suffering),
             None => groups.push(vec![suffering]),
         }
+    }
+    // Their clauses are bare counts, which add up.
+    let is_count = |group: &mut Group<'_>| group[0].fate == Fate::Fails && is_few(group);
+    if let Some(first) = groups.iter_mut().position(is_count) {
+        let others: Vec<_> = groups.extract_if(first + 1.., is_count).flatten().collect();
+        groups[first].extend(others);
     }
     groups
 }
