@@ -78,7 +78,7 @@ pub(crate) fn finish(canvas: &mut Canvas, cell: &MapCell, part: &str, rect: Rect
 pub(crate) fn describe(cell: &MapCell, part: &str) -> String {
     let result = if cell.harm.is_empty() { cell.state.meaning() } else { &cell.harm };
     let remark = match cell.state {
-        _ if cell.is_outdated => " (before the last change)".to_owned(),
+        _ if cell.is_outdated => " (pending)".to_owned(),
         CellState::Spreading => format!(" ({})", cell.state.meaning()),
         _ => String::new(),
     };

@@ -3,6 +3,7 @@
 use netsplit_base::caveat::Caveat;
 use netsplit_base::summary::Summary;
 use netsplit_replay::figures::architecture::highlight::Highlight;
+use netsplit_scenario::sentence::Sentence;
 use netsplit_session::finding::Finding;
 use netsplit_session::screen::lesson::Lesson;
 use netsplit_session::session::explainer::FindingKey;
@@ -20,10 +21,13 @@ pub(crate) struct Findings {
     displayed: Option<KeyedFinding>,
     /// The step's first finding. Its figure, and a lab's metrics, stay after the reader fixes the failure.
     first: Option<KeyedFinding>,
+    /// The most recent sentence from a first seed.
+    draft: Option<Shared<(FindingKey, Sentence)>>,
 }
 
 pub(super) enum FindingsMessage {
     Received(KeyedFinding),
+    Drafted(Shared<(FindingKey, Sentence)>),
     /// Discards the findings, which may no longer apply to the design.
     Forget,
 }
@@ -43,6 +47,7 @@ impl Findings {
                 self.latest = Some(answer);
                 return vec![Message::Adopt];
             }
+            FindingsMessage::Drafted(draft) => self.draft = Some(draft),
             FindingsMessage::Forget => (self.displayed, self.first) = (None, None),
         }
         Effects::new()
@@ -70,6 +75,10 @@ impl Findings {
     /// The current step's most recent finding, which may be that of an earlier run.
     pub(super) fn latest_of_step(&self, place: &Lesson<'_>) -> Option<&(FindingKey, Finding)> {
         of_step(self.latest.as_ref(), place)
+    }
+
+    pub(super) fn draft(&self) -> Option<&(FindingKey, Sentence)> {
+        self.draft.as_deref()
     }
 
     pub(super) fn displayed_of_step(&self, place: &Lesson<'_>) -> Option<&(FindingKey, Finding)> {

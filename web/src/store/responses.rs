@@ -66,6 +66,7 @@ pub(super) fn for_response(state: &State, response: Response) -> Effects {
             effects![SlidersMessage::Points(run, Curve { control, points: vec![(text, point)] })]
         }
         Response::Found(finding) => effects![FindingsMessage::Received(Shared::new(*finding))],
+        Response::Drafted(draft) => effects![FindingsMessage::Drafted(Shared::new(*draft))],
         Response::Settled(run, findings) => effects![RunsMessage::Settled(run, findings)],
         Response::Reviewed(run, review) => effects![RunsMessage::Reviewed(run, review)],
         Response::Amended(amended) => effects![EditsMessage::Amended(amended)],

@@ -89,6 +89,7 @@ impl State {
             }),
             race: race.results(),
             finding: findings.latest_of_step(place).map(|(key, finding)| (&key.brief, finding)),
+            draft: None,
             metrics: findings.displayed_of_step(place).map_or_else(
                 || self.initial_metrics(place),
                 |(_, finding)| finding.metrics.clone(),
@@ -125,13 +126,13 @@ impl State {
     fn next_screen(&self) -> Screen {
         let place = self.place();
         let mut results = self.results(&place);
-        let latest = self.findings.latest_of_step(&place).map(|(key, _)| key);
-        if latest
-            .zip(self.key_for(&place, &results))
-            .is_some_and(|(latest, wanted)| says_the_same(latest, &wanted))
-        {
+        let wanted = self.key_for(&place, &results);
+        let is_wanted = |key: &FindingKey| wanted.as_ref().is_some_and(|it| says_the_same(key, it));
+        if self.findings.latest_of_step(&place).is_some_and(|(key, _)| is_wanted(key)) {
             results.progress = Progress::Explained;
         }
+        results.draft =
+            self.findings.draft().filter(|(key, _)| is_wanted(key)).map(|(_, text)| text);
         let mut screen = Screen::of(&self.view, &place, &results);
         if let Some(race) = &mut results.race {
             race.trade_off = self.trade_off_key(&screen).and_then(|key| self.race.trade_off(&key));

@@ -96,7 +96,7 @@ pub struct MapCell {
     pub harm: String,
     /// Its short form, for a card.
     pub short_harm: String,
-    /// True while the result is that of an earlier design.
+    /// True while the result is that of an earlier design, or further seeds may replace it.
     pub is_outdated: bool,
     /// True for the cell that the statement is about.
     pub is_selected: bool,

@@ -1,13 +1,18 @@
 //! Gets the runs that a finding needs, in slices.
 
+use std::cell::Cell;
+use std::rc::Rc;
+
 use netsplit_analysis::diagnosis::{Change, ChangeStudy, Profile, Scope};
-use netsplit_analysis::executor::{Slices, Task};
+use netsplit_analysis::executor::{Slices, Task, yield_now};
 use netsplit_analysis::experiment::store::{Detail, PlannedRun, RunStore};
 use netsplit_base::params::Issues;
 use netsplit_labs::subject::Subject;
+use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use netsplit_scenario::scenario::built_in::is_lab;
 use netsplit_scenario::scenario::lesson::Lesson;
+use netsplit_scenario::sentence::Sentence;
 
 use super::change::ReadersChange;
 use super::opening::{DiagnosedRun, diagnose, recorded};
@@ -21,6 +26,8 @@ pub(crate) struct FindingJob {
     pub shown_run: PlannedRun,
     /// The runs on further seeds that may have to confirm the change, each with its side.
     pub further_runs: Vec<(usize, PlannedRun)>,
+    /// The sentence on an obvious effect, as soon as the first seed shows it.
+    pub draft: Rc<Cell<Option<Sentence>>>,
 }
 
 impl FindingJob {
@@ -44,10 +51,15 @@ impl FindingJob {
         let may_need_seeds = before.is_some() && !brief.subject.is_written();
         let further_runs = study.further_runs().filter(|_| may_need_seeds).collect();
         let before = before.map(|(document, seed)| (document.clone(), seed));
+        let is_about_change = brief.subject.check().is_none() && brief.subject.fault().is_none();
         let inputs =
             FindingInputs { document: document.clone(), design, brief, before, change: None };
-        let task = Task::new(async move |slices| Inquiry { inputs, study, slices }.find().await);
-        Ok(Self { task, shown_run, further_runs })
+        let draft = Rc::new(Cell::new(None));
+        let has_draft = may_need_seeds && is_about_change && !is_lab(document);
+        let outbox = has_draft.then(|| Rc::clone(&draft));
+        let task =
+            Task::new(async move |slices| Inquiry { inputs, study, slices, outbox }.find().await);
+        Ok(Self { task, shown_run, further_runs, draft })
     }
 }
 
@@ -55,6 +67,8 @@ struct Inquiry<'a> {
     inputs: FindingInputs,
     study: ChangeStudy,
     slices: &'a Slices,
+    /// The place for the draft, while one is due.
+    outbox: Option<Rc<Cell<Option<Sentence>>>>,
 }
 
 impl Inquiry<'_> {
@@ -85,29 +99,44 @@ impl Inquiry<'_> {
 
     /// Diagnoses, reviews and traces the run on screen, as far as the finding needs.
     async fn measure(&mut self) -> Option<()> {
-        let shown_side = self.shown_side();
-        let Self { inputs, study, slices } = self;
+        let Self { inputs, study, slices, .. } = self;
         let planned = study.shown_run(1).clone();
         let run = recorded(&planned, slices).await?;
         if let Some(name) = &study.sole_change {
             inputs.change = ReadersChange::of(inputs, name, (&planned.plan, &run.recording));
             study.opening = inputs.change.as_ref().map(|change| change.opening.clone());
         }
-        if inputs.needs_diagnosis(&run.summary) {
-            diagnose(&run, &inputs.document, &planned.key, slices).await;
+        // Otherwise one rerun serves both the diagnosis and the change.
+        if self.outbox.is_some() && self.slices.store().trace(&planned.key).is_some() {
+            self.trace(&run).await;
         }
-        if inputs.needs_impact() {
-            impact::review(&planned, slices).await;
+        if self.inputs.needs_diagnosis(&run.summary) {
+            diagnose(&run, &self.inputs.document, &planned.key, self.slices).await;
         }
+        if self.inputs.needs_impact() {
+            impact::review(&planned, self.slices).await;
+        }
+        self.trace(&run).await;
+        Some(())
+    }
+
+    /// Measures the causes of the run on screen, and drafts the sentence if that is due.
+    async fn trace(&mut self, run: &Run) {
+        let shown_side = self.shown_side();
+        let Self { inputs, study, slices, outbox } = self;
         if run.recording.truncated.is_none() && run.recording.sampled == 0 {
             study.trace(shown_side, slices).await;
         }
         study.focus = inputs.shown_metrics(study.shown_profile(shown_side).map(Profile::summary));
-        Some(())
+        if let Some(outbox) = outbox.take() {
+            study.trace(0, slices).await;
+            outbox.set(study.obvious_change().map(|change| change.says));
+            yield_now().await;
+        }
     }
 
     async fn change(&mut self, is_confirmed: bool) -> Change {
-        let Self { inputs, study, slices } = self;
+        let Self { inputs, study, slices, .. } = self;
         if !inputs.is_comparison() {
             return Change::default();
         }
@@ -122,7 +151,7 @@ impl Inquiry<'_> {
     }
 
     fn conclude(&self, change: &Change) -> Option<Finding> {
-        let Self { inputs, study, slices } = self;
+        let Self { inputs, study, slices, .. } = self;
         let store = slices.store();
         let shown = store.peek(&study.shown_run(1).key, Detail::Recording)?;
         let recorded = shown.recorded.as_ref()?;

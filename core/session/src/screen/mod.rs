@@ -323,7 +323,9 @@ fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -
     };
     let Some(finding) = current_finding(results) else {
         let fails = results.summary.is_some_and(|summary| misses_own_slo(lesson.design, summary));
-        return remark.filter(|_| is_changed || !fails).unwrap_or_default();
+        let draft =
+            results.draft.filter(|_| is_changed).map(|it| Statement::Interim(Words::of(it)));
+        return remark.filter(|_| is_changed || !fails).or(draft).unwrap_or_default();
     };
     let is_about_design = !is_changed && !is_check && lesson.venue != Venue::Quiz;
     let of_design = is_about_design.then(|| design_statement(finding, lesson, results)).flatten();
@@ -394,7 +396,7 @@ fn stated_topic<'a>(
     let (options, finding) = results.finding?;
     let is_stated = match statement {
         Statement::Cause(_) | Statement::Change(..) => true,
-        Statement::Pending => {
+        Statement::Pending | Statement::Interim(_) => {
             results.earlier.is_some() && !subject.is_written() && !options.subject.is_written()
         }
         _ => false,

@@ -2,6 +2,7 @@
 
 use netsplit_base::summary::Summary;
 use netsplit_replay::figures::Figure;
+use netsplit_scenario::sentence::Sentence;
 
 use super::weak_points::WeakPointResults;
 use crate::finding::clip::Clip;
@@ -40,6 +41,8 @@ pub struct Results<'a> {
     pub race: Option<Race<'a>>,
     /// The step's latest finding, with its options.
     pub finding: Option<(&'a FindingOptions, &'a Finding)>,
+    /// The sentence on the last change from one seed, which stands in for the finding.
+    pub draft: Option<&'a Sentence>,
     /// The ids of the metrics to show by default, the headline first.
     pub metrics: Vec<String>,
     /// The figure that a custom design has opened with.

@@ -69,7 +69,7 @@ pub enum Statement {
     Race(Vec<Words>),
     /// What a failure would do to the design.
     WeakPoint(Vec<Words>),
-    /// The same, while other cells of the weak points are still running.
+    /// A weak point or a change that further cells or seeds may still replace.
     Interim(Vec<Words>),
     /// The story's latest cue, with its time in seconds.
     Cue(f64, String),

@@ -50,7 +50,7 @@ impl Explainer {
         self.pending_request.is_none()
     }
 
-    /// Simulates up to `events` events. Returns a run for a helper, or the finding once it is complete.
+    /// Simulates up to `events` events. Returns a run for a helper, a draft of the sentence, or the finding once it is complete.
     pub(super) fn advance(
         &mut self,
         events: u32,
@@ -69,8 +69,10 @@ impl Explainer {
         {
             return Some(Response::Found(Box::new((request.key, finding?))));
         }
+        let draft = || Some(Response::Drafted(Box::new((request.key.clone(), job.draft.take()?))));
+        let response = delegation.or_else(draft);
         (self.pending_request, self.job) = (Some(request), Some(job));
-        delegation
+        response
     }
 }
 

@@ -200,6 +200,7 @@ impl Session {
         {
             let run = self.plan_run(&design.into(), other_seed.unwrap_or(edit.seed)).ok();
             self.speculative_run = run.filter(|run| self.pictured_view(&run.key).is_none());
+            self.speculative_run.iter().for_each(|run| self.store.expect_causes(&run.key));
         }
     }
 
@@ -235,6 +236,7 @@ impl Session {
         };
         self.tracing_rerun = None;
         self.prefetcher.hand_over(&run.key);
+        self.store.expect_causes(&run.key);
         let pictured = self.pictured_view(&run.key);
         let has_view = pictured == Some(&view);
         if has_view || pictured.is_some() && mode == MatchMode::AnyView {

@@ -12,6 +12,7 @@ use netsplit_base::topology::Topology;
 use netsplit_formats::run_export::Format;
 use netsplit_labs::link::LinkPrefix;
 use netsplit_replay::figures::{Figure, FigureName};
+use netsplit_scenario::sentence::Sentence;
 use serde::{Deserialize, Serialize};
 
 use super::EditResult;
@@ -137,6 +138,8 @@ pub enum Response {
     },
     /// The answer to `Message::Find`.
     Found(Box<(FindingKey, Finding)>),
+    /// The sentence of a finding from its first seed, if the effect is obvious. The finding replaces it.
+    Drafted(Box<(FindingKey, Sentence)>),
     /// The review of the run with this number. It follows the first finding of an own design's run.
     Reviewed(u32, Box<Review>),
     /// The results of further seeds for the run with this number, whose passes were pending.
@@ -157,6 +160,7 @@ impl Response {
             Self::EarlyFrame(_)
                 | Self::Point { .. }
                 | Self::Found(_)
+                | Self::Drafted(_)
                 | Self::Reviewed(..)
                 | Self::Settled(..)
                 | Self::Delegate(..)

@@ -106,6 +106,8 @@ pub struct WeakPoints {
     design: Option<Arc<TestedDesign>>,
     /// By incident of `design`.
     cells: Vec<Option<Arc<Cell>>>,
+    /// The results on the first seed of the cells that need further seeds, likewise.
+    unsettled: Vec<Option<Arc<Cell>>>,
     /// The causes that have been traced, by the index of their cell.
     causes: Vec<(u32, Option<Arc<Explanation>>)>,
     load: Option<Arc<weak_points::LoadLimit>>,
@@ -129,8 +131,8 @@ impl WeakPoints {
             cells: table.known_cells().cloned().collect(),
             load: table.known_load().cloned(),
         });
-        let (cells, causes) = (Vec::new(), Vec::new());
-        Self { key, design: None, cells, causes, load: None, problem: None, earlier }
+        let (cells, unsettled, causes) = Default::default();
+        Self { key, design: None, cells, unsettled, causes, load: None, problem: None, earlier }
     }
 
     /// Runs the jobs of a scope on this thread.
@@ -195,18 +197,23 @@ impl WeakPoints {
         self.cells.iter().flatten().any(|cell| cell.is_harmful())
     }
 
-    /// The most urgent job that has no result and is not among `started`. The cells that were worst before come first, and then the hangs.
+    /// The most urgent job that has no result and is not among `started`. The cells that were worst before come first, then the hangs, and further seeds last.
     pub fn next_job(&self, scope: Scope<'_>, started: &[Job]) -> Option<Job> {
         let is_new = |job: &Job| self.problem.is_none() && !started.contains(job);
         let Some(design) = &self.design else { return Some(Job::Plan).filter(is_new) };
-        let missing = (0..).zip(&design.incidents).filter(|(index, _)| {
-            self.cells[*index as usize].is_none() && is_new(&Job::Cell(*index))
-        });
-        let cell = missing.min_by_key(|(_, incident)| {
+        let step = |index: u32| match self.unsettled[index as usize] {
+            Some(_) => Job::Settle(index),
+            None => Job::Cell(index),
+        };
+        let missing = (0..)
+            .zip(&design.incidents)
+            .filter(|(index, _)| self.cells[*index as usize].is_none() && is_new(&step(*index)));
+        let cell = missing.min_by_key(|(index, incident)| {
             let earlier = self.earlier_cell(&incident.key).map(|cell| cell.rank);
-            (Reverse(earlier), incident.key.failure != FailureMode::Hang)
+            let has_run = self.unsettled[*index as usize].is_some();
+            (has_run, Reverse(earlier), incident.key.failure != FailureMode::Hang)
         });
-        let cell = cell.map(|(index, _)| Job::Cell(index));
+        let cell = cell.map(|(index, _)| step(index));
         let Scope::Screen(selected) = scope else { return cell };
         let selected = selected.and_then(|id| self.index_of(id));
         let harmful = selected.filter(|index| self.cell(*index).is_some_and(Cell::is_harmful));
@@ -221,6 +228,9 @@ impl WeakPoints {
         match job {
             Job::Plan => SurveyRequest::Plan,
             Job::Cell(index) => SurveyRequest::Cell(index),
+            Job::Settle(index) => {
+                SurveyRequest::Settle(index, self.unsettled[index as usize].clone())
+            }
             Job::Cause(index) => SurveyRequest::Cause(index, self.cells[index as usize].clone()),
             Job::Load => SurveyRequest::Load,
         }
@@ -231,9 +241,11 @@ impl WeakPoints {
         match result {
             JobResult::Plan(design) => {
                 self.cells.resize(design.incidents.len(), None);
+                self.unsettled.resize(design.incidents.len(), None);
                 self.design = Some(design);
             }
             JobResult::Cell(index, cell) => self.cells[index as usize] = Some(cell),
+            JobResult::Unsettled(index, cell) => self.unsettled[index as usize] = Some(cell),
             JobResult::Cause(index, cause) => self.causes.push((index, cause)),
             JobResult::Load(limit) => self.load = Some(limit),
             JobResult::Failed(problem) => self.problem = Some(problem),
@@ -262,9 +274,15 @@ impl WeakPoints {
         self.causes.iter().find(|(traced, _)| *traced == index)?.1.as_deref()
     }
 
-    /// The finished cells.
+    /// The result of an incident so far. One without harm counts only once it is settled.
+    fn latest_cell(&self, index: usize) -> Option<&Arc<Cell>> {
+        let unsettled = self.unsettled.get(index)?.as_ref().filter(|cell| cell.is_harmful());
+        self.cells[index].as_ref().or(unsettled)
+    }
+
+    /// The cells so far.
     fn table(&self) -> Table<'_> {
-        Table::new(self.cells.iter().flatten().map(|cell| &**cell))
+        Table::new((0..self.cells.len()).filter_map(|index| Some(&**self.latest_cell(index)?)))
     }
 
     /// The worst cell, and those that may share its cause; empty until all cells have finished.
@@ -288,7 +306,7 @@ impl WeakPoints {
 
     /// The latest result of an incident of [`Self::design`], which may be outdated.
     fn known_cell(&self, index: usize, key: &CellKey) -> Option<&Arc<Cell>> {
-        self.cells.get(index).and_then(Option::as_ref).or_else(|| self.earlier_cell(key))
+        self.latest_cell(index).or_else(|| self.earlier_cell(key))
     }
 
     fn known_cells(&self) -> impl Iterator<Item = &Arc<Cell>> {

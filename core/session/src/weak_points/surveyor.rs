@@ -25,6 +25,8 @@ pub enum Job {
     Plan,
     /// Runs an incident.
     Cell(u32),
+    /// Repeats it on further seeds.
+    Settle(u32),
     /// Traces the cause of its harm.
     Cause(u32),
     /// Finds the highest load.
@@ -40,6 +42,8 @@ pub enum SurveyRequest {
     Plan,
     /// See [`Job::Cell`].
     Cell(u32),
+    /// See [`Job::Settle`].
+    Settle(u32, Option<Arc<Cell>>),
     /// See [`Job::Cause`]. Another worker may have run the cell.
     Cause(u32, Option<Arc<Cell>>),
     /// See [`Job::Load`].
@@ -53,6 +57,8 @@ pub enum JobResult {
     Plan(Arc<TestedDesign>),
     /// The result of an incident.
     Cell(u32, Arc<Cell>),
+    /// Its result on the first seed, which further seeds may still replace.
+    Unsettled(u32, Arc<Cell>),
     /// Its cause, unless that is unknown.
     Cause(u32, Option<Arc<Explanation>>),
     /// The highest load.
@@ -110,8 +116,16 @@ impl Surveyor {
             SurveyRequest::Plan => Some(JobResult::Plan(Arc::new(tested_design(key, survey)?))),
             SurveyRequest::Cell(index) => {
                 let incident = survey.incidents().get(index as usize);
-                incident.map(|incident| JobResult::Cell(index, Arc::new(survey.cell(incident))))
+                incident.map(|incident| Arc::new(survey.unsettled_cell(incident))).map(|cell| {
+                    if survey.needs_seeds(&cell) {
+                        JobResult::Unsettled(index, cell)
+                    } else {
+                        JobResult::Cell(index, cell)
+                    }
+                })
             }
+            SurveyRequest::Settle(index, cell) => cell
+                .map(|it| JobResult::Cell(index, survey.settle(Arc::unwrap_or_clone(it)).into())),
             SurveyRequest::Cause(index, cell) => {
                 let cause = cell.and_then(|cell| survey.explain(&cell));
                 Some(JobResult::Cause(index, cause.map(Arc::new)))

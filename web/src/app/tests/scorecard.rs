@@ -94,6 +94,23 @@ fn a_selected_slo_has_its_own_cause_on_the_page_in_its_link_and_in_its_poster() 
 }
 
 #[test]
+fn a_draft_is_pending_and_shows_only_for_its_own_run() {
+    let drag = |state: Rc<State>, latency| {
+        let moved = state.after(set_control("global.latency", latency, true));
+        let summary = super::worker::run_of(moved.design(), 1).summary.clone();
+        let result = ran(moved.runs.newest_id(), summary, 0.0);
+        moved.after(result).after(Action::EndGesture)
+    };
+    let dragged = drag(shop(&["availability >= 99%"]), "50ms");
+    let draft = (dragged.wanted_key().unwrap(), "Requests are slower.".into());
+    let drafted = dragged.after(Action::Received(Box::new(Response::Drafted(Box::new(draft)))));
+    assert!(matches!(drafted.screen.statement, Statement::Interim(_)));
+    assert_eq!(drafted.screen.statement.text(), "Requests are slower.");
+    assert_eq!(drag(Rc::clone(&drafted), "80ms").screen.statement, Statement::Pending);
+    assert!(matches!(settle(drafted).screen.statement, Statement::Change(..)));
+}
+
+#[test]
 fn a_design_that_passes_states_its_impact_until_a_drag_and_again_after_undo() {
     let opened = shop(&["availability >= 99%"]);
     let impact = &opened.screen.statement;

@@ -99,6 +99,35 @@ fn after_a_change_the_old_cells_are_dimmed_and_the_worst_runs_first() {
 }
 
 #[test]
+fn a_cell_shows_its_first_seed_but_never_passes_on_it() {
+    use netsplit_session::weak_points::{JobResult, Scope, SurveyRequest, Surveyor, WeakPoints};
+    let mut design = calm_design();
+    design["nodes"]["db"] = json!({ "kind": "store", "product": "etcd" });
+    design["nodes"]["api"]["handlers"]["order"] = json!([{ "call": "db" }]);
+    let mut key = visit_calm("").weak_points.shown().unwrap().key().clone();
+    key.scenario.json = design.to_string().into();
+    let (mut table, mut surveyor) = (WeakPoints::new(key.clone(), None), Surveyor::default());
+    surveyor.execute(SurveyRequest::Open(key));
+    let mut jobs = Vec::new();
+    while let Some(job) = table.next_job(Scope::Cells, &[]) {
+        let result = surveyor.execute(table.request(job)).unwrap();
+        table.receive(result.clone());
+        if let JobResult::Unsettled(index, cell) = result {
+            let map = table.map(None, None);
+            let shown = map.cells().nth(index as usize).unwrap();
+            assert_eq!(shown.is_outdated, cell.is_harmful());
+            assert!(shown.state != CellState::Harmless && !table.is_complete());
+        }
+        jobs.push(job);
+    }
+    let first = jobs.iter().position(|job| matches!(job, Job::Settle(_))).unwrap();
+    assert!(jobs[first..].iter().all(|job| matches!(job, Job::Settle(_))), "{jobs:?}");
+    assert!(
+        table.map(None, None).cells().all(|it| it.state != CellState::Running && !it.is_outdated)
+    );
+}
+
+#[test]
 fn the_load_limit_is_stated_only_for_the_design_that_was_tested() {
     let label = |state: &State| state.weak_points.shown().unwrap().load_limit().unwrap().label;
     let opened = visit_calm("");

@@ -62,6 +62,7 @@ impl Lane {
             Response::EarlyFrame(_)
             | Response::Point { .. }
             | Response::Found(_)
+            | Response::Drafted(_)
             | Response::Reviewed(..)
             | Response::Settled(..)
             | Response::Delegate(..)

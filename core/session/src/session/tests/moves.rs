@@ -165,14 +165,14 @@ fn show_rate(
 }
 
 #[test]
-fn a_move_takes_at_most_fourteen_simulations_and_keeps_its_sentence() {
+fn a_move_takes_at_most_thirteen_simulations_and_keeps_its_sentence() {
     let mut session = Session::new();
     show_rate(&mut session, 1, None, 10);
     for (run, before, rate) in [(2, 10, 30), (3, 30, 5)] {
         let (finding, [until_finding, total]) = show_rate(&mut session, run, Some(before), rate);
-        // The run, its traced rerun, seven more seeds and two runs without the fault; then three neighbouring positions.
-        assert!(until_finding <= 11, "{until_finding}");
-        assert_eq!(total, 14);
+        // The run, seven more seeds and two runs without the fault; then three neighbouring positions.
+        assert!(until_finding <= 10, "{until_finding}");
+        assert_eq!(total, 13);
         let [before, after] = [before, rate].map(|rate| lab_with_rate(&format!("{rate}/s")));
         let fresh_run = runner::run(&after, 1).unwrap();
         let brief =
@@ -267,7 +267,7 @@ fn a_run_has_its_own_figure_whatever_was_requested_before() {
 }
 
 #[test]
-fn a_screen_simulates_its_run_its_trace_and_the_run_without_the_incident_once_each() {
+fn a_screen_simulates_its_run_and_the_run_without_the_incident_once_each() {
     let design = |factor: u32, slo: &str| {
         let document = Document::from_value(serde_json::json!({
             "v": 1, "duration": "8s",
@@ -284,7 +284,7 @@ fn a_screen_simulates_its_run_its_trace_and_the_run_without_the_incident_once_ea
     // The trigger of a failed SLO is confirmed on the next seed, with and without the incident.
     // The Impact takes the calm run from the verdict `recovers`.
     for (slo, own_runs, calm_runs) in
-        [("p99 <= 20ms", 3, 2), ("p99 <= 10s", 2, 1), ("recovers", 2, 1)]
+        [("p99 <= 20ms", 2, 2), ("p99 <= 10s", 1, 1), ("recovers", 1, 1)]
     {
         let mut session = Session::new();
         // A stronger incident has the same calm runs, and the third screen returns to the first design.
@@ -310,4 +310,54 @@ fn a_screen_simulates_its_run_its_trace_and_the_run_without_the_incident_once_ea
             assert_eq!(session.simulation_count(), total, "screen {run} with {slo}");
         }
     }
+}
+
+/// A server with a latency of 20 ms, behind this much network latency.
+fn own_design(latency: &str) -> Document {
+    let mut document =
+        ScenarioText { json: scenario_with_rate("100/s").into(), is_lab: false }.parse().unwrap();
+    document.set("nodes.app.handlers.any.0.work", "exp(20ms)".into()).unwrap();
+    document.set("global.latency", latency.into()).unwrap();
+    document
+}
+
+/// The sentences that follow a move from no added latency, each with the number of simulations since the move.
+fn sentences_after_move(latency: &str) -> Vec<(Response, u64)> {
+    let mut session = Session::new();
+    let [before, after] = ["0ms", latency].map(|it| (ScenarioText::from(&own_design(it)), 1));
+    let mut show = |run: u32, shown: &(ScenarioText, u32), before: Option<&(ScenarioText, u32)>| {
+        let (count, scenario) = (session.simulation_count(), shown.0.clone());
+        session.receive(Message::Run(RunRequest { run, scenario, seed: 1, view: View::default() }));
+        next_response(&mut session);
+        let brief = FindingOptions::default();
+        let key = FindingKey { run, before: before.map(|_| run - 1), variant: None, brief };
+        let request = FindingRequest { key, run: shown.clone(), before: before.cloned() };
+        session.receive(Message::Find(request));
+        let mut responses = Vec::new();
+        while !matches!(responses.last(), Some((Response::Found(_), _))) {
+            responses.push((next_response(&mut session), session.simulation_count() - count));
+        }
+        responses
+    };
+    show(1, &before, None);
+    show(2, &after, Some(&before))
+}
+
+#[test]
+fn an_obvious_effect_has_its_sentence_after_one_simulation() {
+    let [(Response::Drafted(draft), 1), (Response::Found(found), 3..)] =
+        &sentences_after_move("100ms")[..]
+    else {
+        panic!("expected a draft from the first run, and a finding from further seeds");
+    };
+    assert_eq!(draft.1, found.1.says);
+    let [before, after] = ["0ms", "100ms"].map(own_design);
+    let run = runner::run(&after, 1).unwrap();
+    let repeated = Finder::default().find(&after, &run, Some(&before), &FindingOptions::default());
+    assert_eq!(repeated.unwrap(), found.1, "a traced rerun gives the same finding");
+}
+
+#[test]
+fn a_small_effect_waits_for_further_seeds() {
+    assert!(matches!(sentences_after_move("2ms")[..], [(Response::Found(_), _)]));
 }
