@@ -31,9 +31,12 @@ const paste = (page, text) => page.evaluate((text) => {
 
 const ENTRANCES = readFileSync(new URL("../../entrances.jsonl", import.meta.url), "utf8").trim().split("\n").map((line) => JSON.parse(line));
 
+/** The CLI's tests read every text. Each of these takes another way through the page, and `--full` adds the others. */
+const PAGE_PATHS = new Set(["an answer", "two scenarios", "a block with a lab", "a link", "a picture", "an answer that is cut off", "an nginx configuration"]);
+
 /** @type {(send: (page: Page, text: string) => Promise<void>) => (world: import("../harness.mjs").World) => Promise<void>} */
 const readsEveryText = (send) => async (world) => {
-  for (const { name, text, title, note, problem } of ENTRANCES) {
+  for (const { name, text, title, note, problem } of ENTRANCES.filter(({ name }) => FULL || PAGE_PATHS.has(name))) {
     const page = await world.open("?lab=start&rate=5/s");
     await send(page, text);
     if (title) await page.getByRole("heading", { name: title, exact: true }).waitFor({ state: "attached" });
