@@ -156,9 +156,9 @@ impl SeedCheck {
         if self.needs_seed() { Progress::Running } else { Progress::Ended }
     }
 
-    /// True if an SLO is certain not to pass.
+    /// True if an SLO is certain to fail. Seeds that disagree on an election only leave theirs inconclusive.
     pub(crate) fn has_refuted_slo(&self) -> bool {
-        self.questions.iter().any(Question::is_refuted)
+        self.questions.iter().any(|it| it.is_refuted() && it.reason != Reason::Election)
     }
 
     /// The simulations so far.

@@ -359,5 +359,5 @@ fn an_obvious_effect_has_its_sentence_after_one_simulation() {
 
 #[test]
 fn a_small_effect_waits_for_further_seeds() {
-    assert!(matches!(sentences_after_move("2ms")[..], [(Response::Found(_), _)]));
+    assert!(matches!(sentences_after_move("400us")[..], [(Response::Found(_), _)]));
 }
