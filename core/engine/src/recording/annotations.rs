@@ -30,11 +30,6 @@ impl Recorder {
         self.recording.annotations.push((at, annotation));
     }
 
-    #[inline]
-    pub(crate) fn traces_in_detail(&self, request: u32) -> bool {
-        self.detailed_requests.get(request as usize) == Some(&true)
-    }
-
     pub(crate) fn has_detailed_traces(&self) -> bool {
         self.follows_all || !self.detailed_requests.is_empty()
     }

@@ -108,7 +108,7 @@ impl Recorder {
     /// True if the steps of a request are recorded.
     #[inline]
     pub(crate) fn follows(&self, request: u32) -> bool {
-        self.follows_all || self.traces_in_detail(request)
+        self.follows_all || self.detailed_requests.get(request as usize) == Some(&true)
     }
 
     /// Moves the steps and annotations so far to the ends of these lists.

@@ -113,7 +113,7 @@ impl Simulation {
         self
     }
 
-    /// Starts or stops recording the steps of every request. It leaves out their payloads.
+    /// Starts or stops recording the steps of every request.
     pub fn follow_all(&mut self, is_on: bool) {
         self.recorder.follow_all(is_on);
     }

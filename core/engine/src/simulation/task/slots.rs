@@ -79,7 +79,7 @@ impl Simulation {
         }
         let trace_step =
             StepEvent::Entered { task: id, call: request.call, attempt: request.attempt };
-        if self.recorder.traces_in_detail(request.request) {
+        if self.recorder.follows(request.request) {
             self.recorder.step(self.now, request.request, trace_step);
             let annotation = Annotation::Received(id, request.verb, request.payload());
             self.recorder.annotate(self.now, annotation);
@@ -157,7 +157,7 @@ impl Simulation {
         if let Placement::Subtask { .. } = task.placement {
             return self.join_subtask(id, &task, outcome);
         }
-        if self.recorder.traces_in_detail(task.request.request) {
+        if self.recorder.follows(task.request.request) {
             self.record_response(id, &task);
             let annotation = Annotation::Responded(id, outcome, value);
             self.recorder.annotate(self.now, annotation);
