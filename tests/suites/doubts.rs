@@ -249,7 +249,7 @@ fn a_busy_queue_is_judged_by_its_seeds() {
 
 #[test]
 fn seeds_stop_once_no_further_one_can_save_an_slo() {
-    // Half of the seeds overload this queue so far that one of them outweighs 19 without a miss.
+    // A seed that overloads this queue has more misses than 20 seeds may have together.
     let nodes = "app: { kind: service, threads: 1, handlers: { any: [{ work: exp(9.9ms) }] } }";
     let text = design(nodes, "rate: 100/s", "slos: [p99 <= 400ms]");
     let slo = &settled(&text, lucky_seed(&text)).objectives[0];

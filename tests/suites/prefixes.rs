@@ -17,7 +17,7 @@ use serde_json::json;
 
 use crate::sample::{Sample, property_test};
 
-/// Also compares what the digest leaves out.
+/// Compares every field, including those that the digest omits.
 fn assert_same(found: &Recording, expected: &Recording, context: &str) {
     assert!(format!("{found:?}") == format!("{expected:?}"), "{context}");
 }

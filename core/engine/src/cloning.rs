@@ -5,7 +5,7 @@ pub(crate) const CAN_FORK: bool = !cfg!(target_family = "wasm");
 
 /// Declares the supertrait `$helper`, which makes a `Box<dyn $object>` cloneable.
 ///
-/// A vtable keeps all its methods in the binary, so `dyn-clone` could not leave them out unless [`CAN_FORK`].
+/// A vtable keeps all its methods in the binary, so the `dyn-clone` crate would keep this code even where [`CAN_FORK`] is false.
 macro_rules! cloneable {
     ($visibility:vis $object:ident: $helper:ident) => {
         /// Every type that is `Clone` implements it.

@@ -4,7 +4,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::simulation::{Progress, RequestTrace, Simulation};
 use netsplit_scenario::assumptions::custom_document;
 
-/// A trace takes about 150 bytes for each event, so a run that is expected to have more events than this is repeated instead.
+/// A trace takes much memory for each event, so a run that is expected to have more events than this is repeated instead.
 const MAX_EVENTS: f64 = 500_000.0;
 
 /// So is one whose steps exceed this number, as in a retry storm.

@@ -47,7 +47,7 @@ impl TracedRerun {
 pub(crate) enum Tracer {
     /// The run has followed all of them.
     Known(Arc<RequestTrace>),
-    /// The run is repeated.
+    /// The steps are collected by repeating the run.
     Rerun(Box<Simulation>, RequestTrace),
 }
 
@@ -79,7 +79,7 @@ impl Tracer {
         }
     }
 
-    /// The trace so far.
+    /// Stops tracing, and returns the collected trace.
     pub(crate) fn finish(self) -> Arc<RequestTrace> {
         match self {
             Self::Rerun(_, trace) => trace.into(),

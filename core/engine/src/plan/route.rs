@@ -92,7 +92,7 @@ pub struct RouteSettings {
     pub response_size: u64,
     /// The extra delays by message kind.
     pub message_times: MessageTimes,
-    /// What the fields above mean for a first attempt. [`Self::resolved`] sets it.
+    /// The policy checks that a call's first attempt needs, precomputed by [`Self::resolved`].
     pub first_attempt: FirstAttempt,
 }
 

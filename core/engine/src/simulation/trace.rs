@@ -25,7 +25,7 @@ impl RequestTrace {
         progress
     }
 
-    /// The trace that following only these requests until `end` would have given.
+    /// Filters the trace to these requests, and to their steps up to `end`.
     #[must_use]
     pub fn of_requests(&self, requests: &[u32], end: Instant) -> Self {
         let mut flags = vec![false; requests.iter().max().map_or(0, |last| *last as usize + 1)];

@@ -41,7 +41,7 @@ pub struct Results<'a> {
     pub race: Option<Race<'a>>,
     /// The step's latest finding, with its options.
     pub finding: Option<(&'a FindingOptions, &'a Finding)>,
-    /// The sentence on the last change from one seed, which stands in for the finding.
+    /// A provisional explanation of the last change, based on one seed. It is shown until the finding arrives.
     pub draft: Option<&'a Sentence>,
     /// The ids of the metrics to show by default, the headline first.
     pub metrics: Vec<String>,

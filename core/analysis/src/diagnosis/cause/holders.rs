@@ -65,7 +65,7 @@ fn open_calls<'a>(
     })
 }
 
-/// The time in which a traced task has a thread.
+/// The interval during which a traced task holds a thread.
 #[derive(Clone)]
 pub(super) struct ThreadHold {
     period: Range<Instant>,
